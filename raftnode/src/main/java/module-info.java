@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** What an embedder takes: hosts, groups, and the state machines they replicate. */
+/** The library for embedding: hosts, groups, and the state machines they replicate. */
 module io.jangada.raftnode {
     // Annotations for compilers and readers; nothing looks at them at run time.
     requires static transitive org.jspecify;

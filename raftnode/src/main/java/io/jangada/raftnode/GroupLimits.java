@@ -23,7 +23,7 @@ package io.jangada.raftnode;
 public record GroupLimits(int proposalBytesMax, int pendingProposalsMax, int pendingReadsMax,
         int applyBatchCountMax, long applyBatchBytesMax, long logBytesMax, int appendBytesMax) {
 
-    /** What may be on its way to a follower. */
+    /** The limit for entries that are on their way to a follower. */
     private static final int APPEND_BYTES_MAX = 64 << 20;
 
     /**

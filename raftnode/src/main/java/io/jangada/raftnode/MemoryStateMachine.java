@@ -7,6 +7,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.apply.OneByOne;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,7 +25,7 @@ import java.util.List;
  */
 public final class MemoryStateMachine<R> implements StateMachine<R> {
     private final MemoryState<R> state;
-    private final Singly<R> singly = new Singly<>();
+    private final OneByOne<R> oneByOne = new OneByOne<>();
     private AppliedState at = AppliedState.NONE;
 
     /** A state machine for {@code state}, which must be the state before the first command. */
@@ -49,7 +50,7 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
 
     @Override
     public List<R> apply(List<Command> batch) {
-        List<R> results = singly.apply(batch, command -> state.apply(command.data()));
+        List<R> results = oneByOne.apply(batch, command -> state.apply(command.data()));
         if (!results.isEmpty()) {
             at = new AppliedState(batch.get(results.size() - 1).id(), at.confState());
         }

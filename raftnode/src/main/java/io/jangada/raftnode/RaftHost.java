@@ -18,22 +18,22 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.apply.RefusalNote;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
+import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
-import io.jangada.raftnode.membership.AddressFile;
+import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.QuestionNote;
 import io.jangada.raftnode.messages.Questions;
+import io.jangada.raftnode.messages.UnknownGroups;
 import io.jangada.raftnode.recovery.Introductions;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.RecordedLosses;
 import io.jangada.raftnode.recovery.RemovalNote;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.Wal;
-import io.jangada.wal.WalCorruptException;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.WalRecovery;
 import java.io.Closeable;
@@ -61,23 +61,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * What all groups of a process share: the log, the snapshot files, the network and the loops. One force
+ * Runs the groups of a process. They share its log, snapshot files, network and loops. One force
  * of the log serves every group that waits. Thread-safe.
  *
- * <p>A group of one in 20 lines: open a host with a directory, start a group with one {@link Member},
- * propose. Three members differ only in the list.
+ * <p>Open a host on a directory, {@linkplain #start start} a group with its {@link Member}s, and propose
+ * commands to the {@link RaftNode}.
  */
 public final class RaftHost implements AutoCloseable {
     /** The longest question to another member, and the longest answer. */
     public static final int QUESTION_BYTES_MAX = QuestionNote.BODY_BYTES_MAX;
 
-    /** What is kept of the memory of logs that have been cut, for logs that grow. */
+    /** The memory that the host keeps from compacted logs, to reuse it for growing ones. */
     private static final long SLAB_BYTES_MAX = Math.min(64 << 20,
             Runtime.getRuntime().maxMemory() / 16);
 
-    /** What the logs of all groups may take in memory. */
+    /** The memory for the logs of all groups. */
     private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-    /** What each may take, however many there are: so much more than stays unpacked that it is not cut at each command. */
+    /** The least memory for one log. It is well above the unpacked part, or each command would cause a compaction. */
     static final long LOG_BYTES_MIN = 4 * MemoryStorage.UNPACKED_BYTES;
 
     private static final Logger LOGGER = System.getLogger(RaftHost.class.getName());
@@ -96,22 +96,22 @@ public final class RaftHost implements AutoCloseable {
     private final boolean logIsLost;
     private final int recordBytesMax;
     private final Map<Long, WalRecovery.Group> found = new ConcurrentHashMap<>();
-    /** The groups whose start has begun, whatever became of it, and that were not discarded since. */
+    /** The groups that were started, successfully or not, and not discarded since. */
     private final Set<Long> begun = ConcurrentHashMap.newKeySet();
     /** The groups that were discarded, and not started since. */
     private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
     private final Map<Long, RaftNode<?>> groups = new ConcurrentHashMap<>();
-    private final StrangeGroups strangeGroups;
+    private final UnknownGroups unknownGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
-    private volatile boolean letsGo;
+    private volatile boolean isClosingFiles;
 
     /**
      * A host of the member {@code memberId}, which keeps its log in {@code directory/wal} and its
      * snapshots in {@code directory/snap}.
      *
-     * @param clusterId the same on all members; others are refused
+     * @param clusterId the same on all members; the host refuses peers of another cluster
      * @param memberId never 0
      */
     public static RaftHostBuilder builder(long clusterId, long memberId, Path directory) {
@@ -123,7 +123,7 @@ public final class RaftHost implements AutoCloseable {
             MemberFile identity) {
         clusterId = from.clusterId();
         this.transport = transport;
-        strangeGroups = new StrangeGroups(from.memberId(), from.loops().clock());
+        unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
         this.walLoop = walLoop;
         losses = new RecordedLosses(identity, nodeLoop, walLoop, from.random(), this::fail);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
@@ -134,7 +134,8 @@ public final class RaftHost implements AutoCloseable {
                 transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
-                from.loops(), instruments, from.random(), losses,
+                from.loops(), new FileWork(from.loops().background()), instruments, from.random(),
+                losses,
                 new SlabPool(SLAB_BYTES_MAX), this::logBytesMax);
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
                 identity.record().run().nonce());
@@ -145,10 +146,11 @@ public final class RaftHost implements AutoCloseable {
                 () -> groups.values().stream().map(RaftNode::votingGroup).toList(), this::fail);
     }
 
-    /** Opens the log, then the network; lets go of the log if the network cannot be had. */
+    /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
     static RaftHost open(RaftHostBuilder from) throws IOException {
         WalIdentity identity = new WalIdentity(from.clusterId(), from.memberId());
-        WalRecovery recovery = openLog(from, identity);
+        WalRecovery recovery = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
+                from.loops().background()).open(from.damagedLog(), peersDirectory(from));
         HostNetwork transport = null;
         MemberFile record = null;
         RaftHost host = null;
@@ -182,42 +184,15 @@ public final class RaftHost implements AutoCloseable {
                 if (host != null) {
                     host.endLoops();
                 }
-                letGo("log", recovery.wal());
+                closeAndLog("log", recovery.wal());
                 if (record != null) {
-                    letGo("member's record", record::close);
+                    closeAndLog("member's record", record::close);
                 }
                 if (transport != null) {
-                    letGo("network", transport::close);
+                    closeAndLog("network", transport::close);
                 }
             }
         }
-    }
-
-    private static WalRecovery openLog(RaftHostBuilder from, WalIdentity identity)
-            throws IOException {
-        try {
-            return openLogOnce(from, identity);
-        } catch (WalCorruptException maybe) {
-            LOGGER.log(Level.WARNING, "the log seems damaged, and is read once more", maybe);
-        }
-        try { // The disk may have failed for a moment.
-            return openLogOnce(from, identity);
-        } catch (WalCorruptException damaged) {
-            if (from.damagedLog() == DamagedLog.REFUSE
-                    || AddressFile.anyOfOnlyVoter(from.disk(), peersDirectory(from))) {
-                throw damaged;
-            }
-            int count = Wal.setAside(from.disk(), from.walDirectory());
-            LOGGER.log(Level.ERROR, "the log was damaged and is set aside, the peers repair this"
-                    + " member segments=" + count, damaged);
-            return openLogOnce(from, identity);
-        }
-    }
-
-    private static WalRecovery openLogOnce(RaftHostBuilder from, WalIdentity identity)
-            throws IOException {
-        return Wal.open(from.disk(), from.walDirectory(), from.wal(), identity,
-                from.loops().background());
     }
 
     private static Path peersDirectory(RaftHostBuilder from) {
@@ -227,10 +202,10 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Starts a group: recovers it from the disk, or begins or joins it. Blocks while it reads the disk.
      *
-     * <p>Once for each group, or once more after {@link #discard}: a group that was stopped, or whose start has failed, has changed
-     * the log since that was read, and only a host that is opened anew reads what is there.
+     * <p>You can start each group once, and again after {@link #discard}. To restart a group that has stopped or failed to start, open
+     * a new host: a host reads the log only when it opens.
      *
-     * @throws IOException if the disk fails, or what is on it does not fit together
+     * @throws IOException if the disk fails, or its files do not fit together
      * @throws IllegalArgumentException if the group has been started, even if that failed, or does not have this member, or a
      *     proposal that it allows would not fit into a record of the log
      * @throws IllegalStateException if the host is closed, now or meanwhile
@@ -239,7 +214,7 @@ public final class RaftHost implements AutoCloseable {
         requireNonNull(config, "config");
         requireNonNull(machine, "machine");
         checkOpen();
-        check(config);
+        ConfigChecks.check(config, parts, recordBytesMax);
         if (!begun.add(config.group())) {
             throw new IllegalArgumentException("group " + config.group()
                     + " was started here before; if it has stopped, or its start has failed, it"
@@ -247,7 +222,9 @@ public final class RaftHost implements AutoCloseable {
                     + " members have all of it");
         }
         lookForLoss(config);
-        compareAddresses(config);
+        if (transport.own() != null) {
+            ConfigChecks.compareAddresses(config, parts.memberId(), boundAddresses());
+        }
         for (Member member : config.members()) {
             if (member.id() != parts.memberId() && !member.addresses().isEmpty()) {
                 network().addPeer(new PeerAddress(member.id(), member.addresses()));
@@ -259,7 +236,7 @@ public final class RaftHost implements AutoCloseable {
                 introductions);
         introductions.groupStarting(node.votingGroup());
         groups.put(config.group(), node);
-        if (closing.get()) { // Whoever closes may not have seen it.
+        if (closing.get()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();
         }
         checkOpen();
@@ -267,10 +244,11 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Lets go of what the log has of a group that does not run here any more, because this member was removed from it: all groups
-     * share one log, which is kept as long as one of them needs it. What the member promised as a voter stays. Blocks until that is
-     * durable. The group can be started here again, with {@link GroupStart#JOIN} and an empty state machine: its other members repair
-     * this one if it is a member still, or once it is added again.
+     * Frees the log entries and snapshots of a stopped group. Call it after this member was removed from the group: all groups share one
+     * log, and the host keeps each segment while any group needs it. The member's term and vote stay. Blocks until the change is durable.
+     *
+     * <p>You can start the group here again, with {@link GroupStart#JOIN} and an empty state machine. The other members then repair this
+     * one, if it is still a member or is added again.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed
@@ -298,41 +276,6 @@ public final class RaftHost implements AutoCloseable {
         if (closing.get()) {
             throw new IllegalStateException("the host of member "
                     + Long.toHexString(parts.memberId()) + " is closed");
-        }
-    }
-
-    /* Ports may be mapped on the way. So this is no error. */
-    private void compareAddresses(GroupConfig config) {
-        List<HostPort> told = config.members().stream()
-                .filter(one -> one.id() == parts.memberId())
-                .flatMap(one -> one.addresses().stream()).toList();
-        List<HostPort> bound = boundAddresses();
-        boolean isReached = told.stream().anyMatch(address -> bound.stream()
-                .anyMatch(own -> own.port() == address.port()));
-        if (transport.own() != null && !told.isEmpty() && !bound.isEmpty() && !isReached) {
-            LOGGER.log(Level.WARNING, "member " + Long.toHexString(parts.memberId())
-                    + " listens at " + bound + ", but the other members look for it at " + told
-                    + ": unless that leads here, correct RaftHostBuilder.listen or the member's"
-                    + " address in GroupConfig.members");
-        }
-    }
-
-    private void check(GroupConfig config) {
-        if (config.members().stream().noneMatch(one -> one.id() == parts.memberId())) {
-            throw new IllegalArgumentException("member " + Long.toHexString(parts.memberId())
-                    + " is not among the members of group " + config.group());
-        }
-        if (config.members().size() > 1 && network() instanceof TcpNetwork tcp
-                && tcp.boundAddresses().isEmpty()) {
-            throw new IllegalArgumentException("group " + config.group() + " has other members,"
-                    + " and member " + Long.toHexString(parts.memberId())
-                    + " does not listen for them");
-        }
-        int bytesMax = config.limits().proposalBytesMax();
-        if (bytesMax > recordBytesMax - Envelope.HEADER_BYTES) {
-            throw new IllegalArgumentException("proposalBytesMax is " + bytesMax
-                    + ", which does not fit into a record of the log: recordBytesMax is "
-                    + recordBytesMax + ", " + Envelope.HEADER_BYTES + " of them for the envelope");
         }
     }
 
@@ -387,9 +330,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The lowest {@linkplain RaftHostBuilder#version version} of the program among the members of {@code group}, learners too, as
-     * this member has heard since it started: what is new in a higher one must not be proposed yet. Of a member that it has not
-     * heard, that is 1. It can go down again. Any thread.
+     * The lowest {@linkplain RaftHostBuilder#version version} of the program among the voters and learners of {@code group}. Do not
+     * propose commands of a higher version yet. A member counts as version 1 until this host has heard from it. The result goes down if
+     * a member returns to an older program. Any thread.
      *
      * @throws IllegalArgumentException if the group is not started
      */
@@ -402,8 +345,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The {@linkplain RaftHostBuilder#version version} of the program of {@code member}, as this one has heard since it started; 0 if it
-     * has heard nothing of it. Any thread.
+     * The {@linkplain RaftHostBuilder#version version} of the program of {@code member}; 0 until this host has heard from
+     * that member. Any thread.
      */
     public int version(long member) {
         return introductions.version(member);
@@ -414,7 +357,7 @@ public final class RaftHost implements AutoCloseable {
      * as the leader; to tell all members something, propose a command. A member of an older version does not answer. Any thread.
      *
      * @param question at most {@link #QUESTION_BYTES_MAX}
-     * @param patience how long an answer is waited for
+     * @param patience how long to wait for the answer
      * @return completed, never exceptionally, by a loop that must not be blocked
      * @throws IllegalArgumentException if the question is longer
      */
@@ -422,7 +365,7 @@ public final class RaftHost implements AutoCloseable {
         return questions.ask(member, question, patience);
     }
 
-    /** From now on, {@code answerer} answers what other members {@link #ask}; before, nobody does. */
+    /** Lets {@code answerer} answer the {@linkplain #ask questions} of other members. Until this call, they get no answer. */
     public void answerWith(Answerer answerer) {
         questions.answerWith(answerer);
     }
@@ -446,9 +389,9 @@ public final class RaftHost implements AutoCloseable {
         return parts.writer().forces();
     }
 
-    /** What nobody expected: all groups stop, the data stays. */
+    /** Stops all groups after an unexpected failure. The data stays. */
     private void fail(Throwable cause) {
-        if (letsGo) { // A late task finds its file closed.
+        if (isClosingFiles) { // A late task finds its file closed.
             return;
         }
         LOGGER.log(Level.ERROR, "a loop failed, the member stops", cause);
@@ -475,12 +418,13 @@ public final class RaftHost implements AutoCloseable {
         List<CompletableFuture<?>> stopped = new ArrayList<>();
         groups.values().forEach(group -> stopped.add(group.stop()));
         CompletableFuture<?> unusedEnd = all(stopped)
+                .thenCompose(ignored -> parts.fileWork().close())
                 .whenComplete((ignored, failure) -> walLoop.execute(() -> {
-                    letsGo = true;
-                    letGo("log", parts.writer()::close);
-                    letGo("member's record", identity::close);
+                    isClosingFiles = true;
+                    closeAndLog("log", parts.writer()::close);
+                    closeAndLog("member's record", identity::close);
                     parts.loops().background().execute(() -> {
-                        letGo("network", transport::close);
+                        closeAndLog("network", transport::close);
                         parts.applyLoop().execute(() -> { // Behind the last call of a state machine.
                             endLoops();
                             closed.complete(null);
@@ -489,8 +433,8 @@ public final class RaftHost implements AutoCloseable {
                 }));
     }
 
-    /** Closes {@code held}; what comes next is not kept from it by a failure. */
-    private static void letGo(String what, Closeable held) {
+    /** Closes {@code held}; a failure is only logged, so that the caller goes on closing. */
+    private static void closeAndLog(String what, Closeable held) {
         try {
             held.close();
         } catch (IOException | RuntimeException e) {
@@ -511,12 +455,11 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Hands leadership over where this member leads and another is there to take it, for at most 1 s,
-     * then stops all groups and lets go of everything. No state machine applies anything from then on: a batch that is being
-     * applied is waited for, as long as all of this takes no more than 5 s. Idempotent.
+     * Stops all groups, and closes the files and the network. First, for at most 1 s, it hands over the groups that this member leads.
+     * It waits for a batch that a state machine is applying, and returns after at most 5 s. Idempotent.
      *
-     * <p>Called by one of the host's own loops, as by an observer, a state machine or what is chained to a future, it begins all of
-     * this and does not wait: the loop is needed for it.
+     * <p>On one of the host's own loops, this method does not wait, since closing needs that loop. Observers, state machines and the
+     * stages of a future run there.
      */
     @Override
     public void close() {
@@ -533,13 +476,13 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** What comes from the peers. */
+    /** Passes messages and notes of the peers to their groups. */
     private final class Incoming implements NetworkListener {
         @Override
         public boolean receive(long group, Message message) {
             RaftNode<?> node = groups.get(group);
             if (node == null) {
-                strangeGroups.heard(group, message.from());
+                unknownGroups.heard(group, message.from());
             }
             return node != null && (!introductions.counts(node.votingGroup(), message)
                     || node.inbox().receive(message));

@@ -18,16 +18,12 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Node;
 import io.jangada.raft.node.NodeLimits;
-import io.jangada.raft.node.Proposal;
 import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
-import io.jangada.raftnode.apply.PendingProposals;
-import io.jangada.raftnode.apply.ProposalEndings;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.SlowDisk;
@@ -41,6 +37,7 @@ import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedLoop;
 import io.jangada.raftnode.loops.Ticker;
 import io.jangada.raftnode.membership.GroupPeers;
+import io.jangada.raftnode.membership.KnownVersions;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.messages.Inbox;
 import io.jangada.raftnode.messages.Outbox;
@@ -52,6 +49,7 @@ import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.SkippedEntries;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.sessions.SessionClock;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.WalRecovery;
@@ -86,7 +84,6 @@ public final class RaftNode<R> {
     private final GroupParts parts;
     private final Ticker ticker;
     private final GroupClock clock;
-    private final long timeoutTicks;
     private final Node node;
     private final GroupLog log;
     private final Outbox outbox;
@@ -101,8 +98,7 @@ public final class RaftNode<R> {
     private final VotingGroup votingGroup;
     private final SlowDisk slowDisk;
     private final Membership membership;
-    private final PendingProposals<ProposalResult<R>> proposals;
-    private final PendingProposals<MembershipResult> changes;
+    private final Proposer<R> proposer;
     private final Forwarded forwarded;
     private final KnownVersions versions;
     private final SessionClock sessionClock;
@@ -127,19 +123,13 @@ public final class RaftNode<R> {
                 new GuardedLoop(host.applyLoop(), stopped::get, this::fail), this::fail);
         ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
                 this::ticked);
-        timeoutTicks = ticker.in(config.proposalTimeout().toNanos());
-        int pendingMax = config.limits().pendingProposalsMax();
-        proposals = new PendingProposals<>(host.random().nextLong(), pendingMax,
-                new ProposalEndings<>(), standing::leader);
-        changes = new PendingProposals<>(host.random().nextLong(), pendingMax,
-                new ChangeEndings(), standing::leader);
+        proposer = new Proposer<>(parts, ticker, stopped::get);
         forwarded = new Forwarded(config.group(), host.memberId(), host.network(), parts.nodeLoop(),
-                proposals,
-                changes);
+                proposer.commands(), proposer.changes());
         /* After a stop, the node still has to answer the calls that wait in it. */
         front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
         RawNode core = new RawNode(parts.coreConfig(applied.index(),
-                new ChangeEndings.Refusals(parts, changes)));
+                new ChangeEndings.Refusals(parts, proposer.changes())));
         // First of all, because messages from peers may arrive before {@link #begin}.
         core.step(new LocalEvent.Abstain(true));
         clock = new GroupClock(host.loops().clock());
@@ -156,11 +146,15 @@ public final class RaftNode<R> {
                 this::wasRemoved, skipped);
         versions = new KnownVersions(() -> introductions.lowestVersion(votingGroup));
         sessionClock = new SessionClock(config.group(), host.memberId(),
-                limit -> introductions.isClockAhead(votingGroup, limit), machine);
+                limit -> introductions.isClockAhead(votingGroup, limit),
+                machine instanceof SessionStateMachine<?> sessions
+                        ? sessions.idleMax()
+                        : Duration.ZERO);
         outbox = new Outbox(parts);
         applier = new EntryApplier<>(machine, parts.applyLoop(), config.limits(), applied.index(),
                 skipped,
-                new ApplyAnswers<>(parts, votingGroup, node, proposals, changes),
+                new ApplyAnswers<>(parts, votingGroup, node, proposer.commands(),
+                        proposer.changes()),
                 parts.timeline());
         inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, applier, stopped::get);
         LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
@@ -193,8 +187,7 @@ public final class RaftNode<R> {
     static <R> RaftNode<R> start(GroupConfig config, StateMachine<R> machine, HostParts host,
             Optional<WalRecovery.Group> found, GroupRecovery.LogWriter marks,
             Introductions introductions) throws IOException {
-        GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(),
-                host.loops().background());
+        GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
         Snapshots snapshots = new Snapshots(config, host, peers, machine.isPersistent());
         GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
                 marks).recover(found, snapshots);
@@ -227,7 +220,7 @@ public final class RaftNode<R> {
      *     {@link GroupLimits#proposalBytesMax}
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command) {
-        return propose(command, parts.standing().refusal());
+        return proposer.propose(node, command, parts.standing().refusal());
     }
 
     /**
@@ -238,14 +231,14 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if the command is too large
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
-        return propose(command, versions.areKnown(version)
+        return proposer.propose(node, command, versions.areKnown(version)
                 ? parts.standing().refusal()
                 : Optional.of(DropReason.OLDER_VERSION));
     }
 
     /**
-     * Completes once all members know {@code version}, as {@link RaftHost#lowestVersion} says. A member that returns to an older version
-     * later is not waited for. The node loop completes the future.
+     * Completes once all members know {@code version}, as {@link RaftHost#lowestVersion} says. A member may still return to an older
+     * version later. The node loop completes the future.
      *
      * @return true; or false if the group stops on this member before
      */
@@ -260,39 +253,9 @@ public final class RaftNode<R> {
 
     /** Proposes a command that carries this member's time of day. */
     CompletableFuture<ProposalResult<R>> proposeTimed(Bytes command) {
-        return propose(command, sessionClock.isFarAhead()
+        return proposer.propose(node, command, sessionClock.isFarAhead()
                 ? Optional.of(DropReason.CLOCK_AHEAD)
                 : parts.standing().refusal());
-    }
-
-    private CompletableFuture<ProposalResult<R>> propose(Bytes command,
-            Optional<DropReason> refusal) {
-        requireNonNull(command, "command");
-        if (command.size() > parts.config().limits().proposalBytesMax()) {
-            throw new IllegalArgumentException("the command has " + command.size()
-                    + " bytes, more than " + parts.config().limits().proposalBytesMax());
-        }
-        CompletableFuture<ProposalResult<R>> future = new CompletableFuture<>();
-        parts.host().instruments().proposed(parts.config().group(), future);
-        long sequence = proposals.nextSequence();
-        if (refusal.isPresent()) {
-            future.complete(new ProposalResult.Refused<>(refusal.get(), true,
-                    parts.standing().leader()));
-            return future;
-        }
-        Proposal proposal = proposals.command(
-                Envelope.seal(parts.memberId(), sequence, command), sequence, future,
-                ticker.now() + timeoutTicks);
-        if (proposal == null) {
-            future.complete(new ProposalResult.Refused<>(DropReason.OVERLOADED, true,
-                    parts.standing().leader()));
-            return future;
-        }
-        node.propose(proposal);
-        if (stopped.get()) {
-            proposals.stop();
-        }
-        return future;
     }
 
     /**
@@ -329,21 +292,7 @@ public final class RaftNode<R> {
      * {@link RaftObserver#membershipChanged}. The apply loop completes the future.
      */
     public CompletableFuture<MembershipResult> changeMembership(ConfChange change) {
-        CompletableFuture<MembershipResult> future = new CompletableFuture<>();
-        long sequence = changes.nextSequence();
-        Proposal proposal = changes.change(
-                ConfChangeEntries.seal(change, parts.memberId(), sequence), sequence, future,
-                ticker.now() + timeoutTicks);
-        if (proposal == null) {
-            future.complete(
-                    new MembershipResult.Refused(DropReason.OVERLOADED, parts.standing().leader()));
-            return future;
-        }
-        node.propose(proposal);
-        if (stopped.get()) {
-            changes.stop();
-        }
-        return future;
+        return proposer.propose(node, change);
     }
 
     /** Changes the membership safely, with one call for each change. */
@@ -373,14 +322,15 @@ public final class RaftNode<R> {
         return new RaftStatus(parts.memberId(), basic.softState().leader(),
                 basic.hardState().term(), basic.softState().role(), basic.hardState().commit(),
                 applier.index(), basic.last(), log.firstIndex(), parts.standing().confState(),
-                proposals.count(), reads.count(), votingGroup.votingRight().votes(), stopped.get());
+                proposer.commands().count(), reads.count(), votingGroup.votingRight().votes(),
+                stopped.get());
     }
 
     /**
-     * What this member remembers of the steps of an entry, in the order of their times: the latest some ten thousand steps of all
-     * entries are kept. Empty unless the host is {@linkplain RaftHostBuilder#tracing tracing}.
+     * The steps of an entry on this member, in the order of their times. The member keeps about the last ten thousand steps of all
+     * entries. Empty unless the host is {@linkplain RaftHostBuilder#tracing tracing}.
      *
-     * @param index of the entry; 0 for the first one that was appended since then
+     * @param index of the entry; 0 for the first entry that was appended after {@code sinceNanos}
      * @param sinceNanos a time before it was proposed, by the host's {@link Clock}
      */
     public List<TraceStep> traceEntry(long index, long sinceNanos) {
@@ -388,21 +338,21 @@ public final class RaftNode<R> {
     }
 
     /**
-     * The same for a linearizable read that was asked for on this member.
+     * The steps of a linearizable read of this member.
      *
-     * @param index that {@link ReadResult.Ready} has named; 0 if the read was refused
-     * @param sinceNanos when it was asked for, by the host's {@link Clock}
+     * @param index the index in {@link ReadResult.Ready}; 0 if the read was refused
+     * @param sinceNanos when the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceRead(long index, long sinceNanos) {
         return parts.timeline().read(index, sinceNanos);
     }
 
     /**
-     * What this member did, as the leader, for the read of another one.
+     * The steps that this member took, as the leader, for another member's read.
      *
      * @param reader the other member
      * @param number {@link TraceStep#at} of its step {@link TraceStep.Kind#READ_ASKED}
-     * @param sinceNanos a time before it was asked for, by the host's {@link Clock}
+     * @param sinceNanos a time before the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceReadOf(long reader, long number, long sinceNanos) {
         return parts.timeline().readOf(reader, number, sinceNanos);
@@ -449,8 +399,7 @@ public final class RaftNode<R> {
         // This call notices a suspension of the machine before somebody can set the wall clock.
         long unusedNow = clock.nanos();
         membership.look();
-        proposals.expire(now);
-        changes.expire(now);
+        proposer.expire(now);
         versions.look();
     }
 
@@ -553,7 +502,7 @@ public final class RaftNode<R> {
 
     /*
      * Whether the peer was removed. The core's configuration is as recent as the applied entries;
-     * that of Standing follows a moment later.
+     * Standing's follows a moment later.
      */
     private CompletableFuture<Boolean> wasRemoved(long peer) {
         return readIndex().thenCompose(read -> read instanceof ReadResult.Ready
@@ -620,8 +569,7 @@ public final class RaftNode<R> {
     }
 
     private void answerAll(Optional<Throwable> failure) {
-        proposals.stop();
-        changes.stop();
+        proposer.stop();
         rounds.stop();
         reads.stop();
         transfers.stop();

@@ -5,6 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.apply.OneByOne;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionTable;
 import java.io.ByteArrayOutputStream;
@@ -35,7 +36,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final ResultCodec<R> codec;
     private final SessionTable table;
     private final Duration idleMax;
-    private final Singly<SessionAnswer<R>> singly = new Singly<>();
+    private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
     private AppliedState at = AppliedState.NONE;
 
     /**
@@ -84,7 +85,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public List<SessionAnswer<R>> apply(List<Command> batch) {
-        return singly.apply(batch, this::applyOne);
+        return oneByOne.apply(batch, this::applyOne);
     }
 
     private SessionAnswer<R> applyOne(Command command) {

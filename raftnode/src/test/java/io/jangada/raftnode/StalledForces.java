@@ -18,6 +18,7 @@ final class StalledForces implements EventLoops {
 
     private final VirtualEventLoops loops;
     private final Map<Long, Duration> spans = new HashMap<>();
+    private Duration backgroundDelay = Duration.ZERO;
 
     StalledForces(VirtualEventLoops loops) {
         this.loops = loops;
@@ -26,6 +27,11 @@ final class StalledForces implements EventLoops {
     /** From now on each force of the member's log takes {@code span}; zero ends that. */
     void forcesTake(long member, Duration span) {
         spans.put(member, span);
+    }
+
+    /** Background tasks that arrive from now on begin after {@code delay}. */
+    void backgroundBeginsAfter(Duration delay) {
+        backgroundDelay = delay;
     }
 
     /** {@code disk} is the member's. */
@@ -40,7 +46,16 @@ final class StalledForces implements EventLoops {
 
     @Override
     public Executor background() {
-        return loops.background();
+        return task -> {
+            Duration delay = backgroundDelay;
+            if (delay.isZero()) {
+                loops.background().execute(task);
+            } else {
+                loops.loop("late", thrown -> {
+                    throw new AssertionError(thrown);
+                }).schedule(task, delay.toNanos());
+            }
+        };
     }
 
     @Override

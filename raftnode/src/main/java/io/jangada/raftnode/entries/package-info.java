@@ -1,5 +1,5 @@
 /**
- * How commands and changes of membership stand in the entries of a log: behind the number of their format, with who proposed them.
+ * The format of log entries: a version, the proposer, and a command or a change of membership.
  */
 @NullMarked
 package io.jangada.raftnode.entries;

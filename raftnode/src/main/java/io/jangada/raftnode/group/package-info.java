@@ -1,5 +1,5 @@
 /**
- * What the parts of one group share.
+ * The objects that the parts of one group share, and the checks before a group starts.
  */
 @NullMarked
 package io.jangada.raftnode.group;

@@ -5,6 +5,7 @@ import io.jangada.network.Network;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
+import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.wal.SnapshotStore;
 import java.util.function.LongSupplier;
@@ -21,6 +22,7 @@ import java.util.random.RandomGenerator;
  * @param network the network to the peers
  * @param peers the members of each group
  * @param loops creates loops, and has the clock and the background threads
+ * @param fileWork writes and deletes small files in the background
  * @param instruments measures
  * @param random the host's random numbers; for the thread that starts groups
  * @param losses the groups in which this member has lost data
@@ -30,5 +32,6 @@ import java.util.random.RandomGenerator;
  */
 public record HostParts(long memberId, EventLoop nodeLoop, EventLoop applyLoop, WalWriter writer,
         SnapshotStore snapshots, Network network, HostPeers peers, EventLoops loops,
-        Instruments instruments, RandomGenerator random, Losses losses, SlabPool slabs,
+        FileWork fileWork, Instruments instruments, RandomGenerator random, Losses losses,
+        SlabPool slabs,
         LongSupplier logBytesMax) {}

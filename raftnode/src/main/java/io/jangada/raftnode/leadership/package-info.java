@@ -1,5 +1,5 @@
 /**
- * Who leads: an early first election after a start, transfers, and the hand-over before a member stops.
+ * Changes of leadership: an early first election after a start, transfers, and the hand-over before a member stops.
  */
 @NullMarked
 package io.jangada.raftnode.leadership;

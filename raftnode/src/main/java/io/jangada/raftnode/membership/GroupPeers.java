@@ -16,9 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 
 /**
- * Where the members of a group are, as far as this member has been told, and the network's peers kept
- * accordingly. An address is a hint and no state: the newest one counts. Thread-safe: one lock, and a
- * concurrent map for those who only look.
+ * The addresses of a group's members. This class passes them on to the network. An address is a hint,
+ * not replicated state: the newest one counts. Thread-safe: one lock, and a concurrent map for readers.
  */
 public final class GroupPeers {
     private final GroupConfig config;
@@ -27,7 +26,7 @@ public final class GroupPeers {
     private final Executor background;
     private final AddressFile file;
     private final Map<Long, List<HostPort>> addresses = new ConcurrentSkipListMap<>();
-    /** Who was a member last. */
+    /** The members of the last applied configuration. */
     private Set<Long> present = Set.of();
     /**
      * Whether this member is the only voter, so that nobody could repair it. The file has this as a
@@ -36,8 +35,8 @@ public final class GroupPeers {
     private volatile boolean isOnlyVoter;
 
     /**
-     * With the members that the group was configured with, and those that this member was told of before;
-     * where both have addresses, the configuration's count. Reads the disk.
+     * Starts with the addresses of the address file and of the configuration. If both have a member, the
+     * configuration counts. Reads the disk.
      *
      * @param host the peers of all groups
      * @param background writes the addresses
@@ -68,7 +67,7 @@ public final class GroupPeers {
         lookForVoters(confState);
     }
 
-    /** Writes down whether this member alone votes, if that is news. */
+    /** Writes the file if this member has become the only voter, or no longer is. */
     private void lookForVoters(ConfState confState) {
         boolean isNow = !confState.isJoint() && host.isMember(confState.voters());
         if (isNow != isOnlyVoter) {
@@ -92,7 +91,7 @@ public final class GroupPeers {
                 isOnlyVoter ? AddressFile.ONLY_VOTER : Bytes.EMPTY);
     }
 
-    /** The addresses of all members, for one that joins; any thread. */
+    /** The addresses of all members, for a joining member; any thread. */
     public Bytes encode() {
         return MemberAddresses.encode(members());
     }
@@ -122,7 +121,7 @@ public final class GroupPeers {
         return List.copyOf(members);
     }
 
-    /** The membership is {@code confState} now, and {@code told} came with it. */
+    /** Notes a change of membership that led to {@code confState} and carried the addresses {@code told}. */
     public synchronized void changed(ConfState confState, List<Member> told, Standing standing) {
         Set<Long> now = ids(confState);
         for (Member member : told) {
@@ -149,7 +148,7 @@ public final class GroupPeers {
         tellNetwork(member.id(), member.addresses());
     }
 
-    /* They have had time to hear of it. Whoever is a member again meanwhile stays. */
+    /* The removed members have had time to learn of their removal. A member that was added again stays. */
     private synchronized void forget(Set<Long> gone, Standing standing) {
         Set<Long> now = ids(standing.confState());
         for (long id : gone) {

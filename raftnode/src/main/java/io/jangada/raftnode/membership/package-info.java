@@ -1,5 +1,5 @@
 /**
- * Who is in a group, where these members listen, and the steps of a change of membership.
+ * The members of a group, their addresses and versions, and the steps of a change of membership.
  */
 @NullMarked
 package io.jangada.raftnode.membership;

@@ -1,5 +1,5 @@
 /**
- * What a group sends to its peers and receives from them.
+ * The inbox and the outbox of a group, and questions between members.
  */
 @NullMarked
 package io.jangada.raftnode.messages;

@@ -1,5 +1,5 @@
 /**
- * What the state machine of a session stores, so that a repeated command is applied once.
+ * The table of sessions, by which a repeated command is applied only once, and the guard of their clock.
  */
 @NullMarked
 package io.jangada.raftnode.sessions;

@@ -83,7 +83,7 @@ public final class PartialSnapshot {
         }
         host.nodeLoop().schedule(() -> {
             if (kept.compareAndSet(now, null)) {
-                host.loops().background().execute(() -> delete(now));
+                host.fileWork().execute(() -> delete(now));
             }
         }, KEEP.toNanos());
     }

@@ -95,6 +95,7 @@ public final class Snapshots implements SnapshotSource {
     private final long group;
     private final SnapshotStore store;
     private final Executor background;
+    private final Executor fileWork;
     private final EventLoop nodeLoop;
     private final Clock clock;
     private final Network network;
@@ -148,6 +149,7 @@ public final class Snapshots implements SnapshotSource {
         snapshotCount = config.snapshotCount();
         store = host.snapshots();
         background = host.loops().background();
+        fileWork = host.fileWork();
         nodeLoop = host.nodeLoop();
         pauses = new SplittableRandom(group);
         clock = host.loops().clock();
@@ -174,7 +176,7 @@ public final class Snapshots implements SnapshotSource {
             newest = null;
         }
         received.values().removeIf(this::isRefused);
-        background.execute(() -> {
+        fileWork.execute(() -> {
             try {
                 store.deleteBefore(group, index - 1);
             } catch (IOException e) {

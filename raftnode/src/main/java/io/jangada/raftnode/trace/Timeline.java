@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a group remembers of the steps of its latest proposals and reads. No request carries anything for this: each step moves an index
- * forward, for all entries up to it, and the steps of one entry are looked up afterwards. So a request that is traced takes the same way
- * as any other, and a slow one can be looked up although nobody knew before that it would be slow.
+ * The steps of a group's latest proposals and reads. Requests carry no trace data. Instead, each step records the index that it has
+ * reached, and a caller looks up the steps of one entry afterwards. So a traced request takes the same path as any other, and you can
+ * look up a request after it has turned out to be slow.
  *
- * <p>Where it is off, a mark costs one branch. Thread-safe: each loop has its own {@link Track}.
+ * <p>If tracing is off, a mark costs one branch. Thread-safe: each loop has its own {@link Track}.
  */
 public final class Timeline {
     /** The marks that a track keeps: some hundred milliseconds of a busy member. */
@@ -44,7 +44,7 @@ public final class Timeline {
 
     // Marks of the node loop.
 
-    /** What the core tells goes to {@code refusals} and into this timeline. */
+    /** A tracer that passes the core's events to {@code refusals} and records them here. */
     public RaftTracer tracer(RaftTracer refusals) {
         return on ? new CoreEvents(refusals, self, node) : refusals;
     }
@@ -109,12 +109,12 @@ public final class Timeline {
         }
     }
 
-    // What is looked up. Any thread.
+    // Look-ups. Any thread.
 
     /**
      * The steps of an entry, in the order of their times.
      *
-     * @param index of the entry; 0 for the first one that was appended since then
+     * @param index of the entry; 0 for the first entry that was appended after {@code sinceNanos}
      * @param sinceNanos a time before it was proposed
      */
     public List<TraceStep> entry(long index, long sinceNanos) {
@@ -159,8 +159,8 @@ public final class Timeline {
     /**
      * The steps of a read of this member, in the order of their times.
      *
-     * @param index that it needed; 0 if it is not known
-     * @param sinceNanos when it was asked for
+     * @param index the index that the read needed; 0 if it is not known
+     * @param sinceNanos when the read began
      */
     public List<TraceStep> read(long index, long sinceNanos) {
         List<Mark> all = node.since(sinceNanos);
@@ -182,7 +182,7 @@ public final class Timeline {
                 || (mark.kind() == Kind.READ_TAKEN && mark.member() == self);
     }
 
-    /** What this member, as the leader, did for the read {@code number} of {@code reader}. */
+    /** The steps that this member took, as the leader, for the read {@code number} of {@code reader}. */
     public List<TraceStep> readOf(long reader, long number, long sinceNanos) {
         return steps(ofRound(node.since(sinceNanos), reader, number));
     }

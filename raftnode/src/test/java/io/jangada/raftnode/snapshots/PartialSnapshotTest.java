@@ -18,6 +18,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.RecordedLosses;
@@ -60,7 +61,8 @@ class PartialSnapshotTest {
         MemberFile identity = MemberFile.open(disk, Path.of("/member/wal"), 7, 1, 1);
         partial = new PartialSnapshot(new HostParts(1, loop, loop,
                 new WalWriter(wal, loop, instruments), store, network,
-                new HostPeers(network, 1, disk, Path.of("/member/peers")), loops, instruments,
+                new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
+                new FileWork(loops.background()), instruments,
                 random, new RecordedLosses(identity, loop, loop, random, failure -> {}),
                 new SlabPool(0), () -> Long.MAX_VALUE));
     }

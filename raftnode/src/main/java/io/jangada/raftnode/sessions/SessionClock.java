@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode;
+package io.jangada.raftnode.sessions;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -10,28 +10,31 @@ import java.util.function.Predicate;
 /**
  * Keeps a member whose clock is far ahead from expiring everybody's sessions: sessions expire by the latest time in the log. Thread-safe.
  */
-final class SessionClock {
+public final class SessionClock {
     private static final Logger LOGGER = System.getLogger(SessionClock.class.getName());
 
     private final long group;
     private final long member;
     private final Predicate<Duration> isAheadBy;
-    /** Half of what expires a session; zero if the group has no sessions. */
+    /** Half of the idle time that expires a session; zero if the group has no sessions. */
     private final Duration limit;
     private final AtomicBoolean wasFarAhead = new AtomicBoolean();
 
-    /** @param isAheadBy whether the time of day here is ahead of most other members' by more than that */
-    SessionClock(long group, long member, Predicate<Duration> isAheadBy, StateMachine<?> machine) {
+    /**
+     * Watches the clock of {@code member}.
+     *
+     * @param isAheadBy whether this member's clock is ahead of most other members' by more than a duration
+     * @param idleMax the idle time after which a session expires; zero if the group has no sessions
+     */
+    public SessionClock(long group, long member, Predicate<Duration> isAheadBy, Duration idleMax) {
         this.group = group;
         this.member = member;
         this.isAheadBy = isAheadBy;
-        limit = machine instanceof SessionStateMachine<?> sessions
-                ? sessions.idleMax().dividedBy(2)
-                : Duration.ZERO;
+        limit = idleMax.dividedBy(2);
     }
 
-    /** Whether to refuse what carries the time of day; logs each change. */
-    boolean isFarAhead() {
+    /** Whether to refuse commands that carry the time of day. Logs each change. */
+    public boolean isFarAhead() {
         boolean isFarAhead = !limit.isZero() && isAheadBy.test(limit);
         if (isFarAhead != wasFarAhead.get() && wasFarAhead.compareAndSet(!isFarAhead, isFarAhead)) {
             if (isFarAhead) {

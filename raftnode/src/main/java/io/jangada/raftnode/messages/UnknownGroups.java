@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode;
+package io.jangada.raftnode.messages;
 
+import io.jangada.raftnode.Clock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -11,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Notices that a peer runs a group that this host does not have: one of the two may have the wrong number. A host starts its groups one
  * after the other, so it waits a while before it says so. Thread-safe: a concurrent map.
  */
-final class StrangeGroups {
-    private static final Logger LOGGER = System.getLogger(StrangeGroups.class.getName());
+public final class UnknownGroups {
+    private static final Logger LOGGER = System.getLogger(UnknownGroups.class.getName());
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int GROUPS_MAX = 100;
     /** Stands for a group that was logged. */
@@ -20,16 +21,16 @@ final class StrangeGroups {
 
     private final long member;
     private final Clock clock;
-    /** By group, when it was heard of first. */
+    /** By group, when its first message came. */
     private final Map<Long, Long> since = new ConcurrentHashMap<>();
 
-    StrangeGroups(long member, Clock clock) {
+    public UnknownGroups(long member, Clock clock) {
         this.member = member;
         this.clock = clock;
     }
 
     /** A message of {@code group} has come from {@code peer}, and the group does not run here. */
-    void heard(long group, long peer) {
+    public void heard(long group, long peer) {
         Long first = since.get(group);
         if (first == null) {
             if (since.size() < GROUPS_MAX) {

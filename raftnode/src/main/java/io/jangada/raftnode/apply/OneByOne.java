@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode;
+package io.jangada.raftnode.apply;
 
+import io.jangada.raftnode.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -13,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-final class Singly<R> {
+public final class OneByOne<R> {
     private @Nullable RuntimeException failure;
     private @Nullable Error error;
 
     /** Returns the results of the commands before the first that fails. */
-    List<R> apply(List<Command> batch, Function<Command, R> each) {
+    public List<R> apply(List<Command> batch, Function<Command, R> each) {
         throwAgain();
         List<R> results = new ArrayList<>(batch.size());
         for (Command command : batch) {

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode;
+package io.jangada.raftnode.membership;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -7,25 +7,25 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntSupplier;
 
 /** The callers that wait until all members of a group know a version of the program. Thread-safe: a concurrent map. */
-final class KnownVersions {
+public final class KnownVersions {
     private final IntSupplier lowest;
     private final Map<Integer, CompletableFuture<Boolean>> waiting = new ConcurrentSkipListMap<>();
 
     /** @param lowest the lowest version among the members */
-    KnownVersions(IntSupplier lowest) {
+    public KnownVersions(IntSupplier lowest) {
         this.lowest = lowest;
     }
 
-    boolean areKnown(int version) {
+    public boolean areKnown(int version) {
         return lowest.getAsInt() >= version;
     }
 
     /** Returns a future that {@link #look} completes, or {@link #stop}. */
-    CompletableFuture<Boolean> await(int version) {
+    public CompletableFuture<Boolean> await(int version) {
         return waiting.computeIfAbsent(version, ignored -> new CompletableFuture<>()).copy();
     }
 
-    void look() {
+    public void look() {
         if (!waiting.isEmpty()) {
             int known = lowest.getAsInt();
             waiting.forEach((version, future) -> {
@@ -36,7 +36,7 @@ final class KnownVersions {
         }
     }
 
-    void stop() {
+    public void stop() {
         waiting.keySet().forEach(version -> end(version, false));
     }
 

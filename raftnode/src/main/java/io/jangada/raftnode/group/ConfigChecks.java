@@ -1,0 +1,57 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.group;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.tcp.TcpNetwork;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.host.HostParts;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+
+/** Checks that a group's configuration fits the host that starts it. */
+public final class ConfigChecks {
+    private static final Logger LOGGER = System.getLogger(ConfigChecks.class.getName());
+
+    private ConfigChecks() {}
+
+    /**
+     * Refuses a group that cannot run on {@code host}.
+     *
+     * @param recordBytesMax the largest record of the host's log
+     * @throws IllegalArgumentException with the reason
+     */
+    public static void check(GroupConfig config, HostParts host, int recordBytesMax) {
+        String member = Long.toHexString(host.memberId());
+        if (config.members().stream().noneMatch(one -> one.id() == host.memberId())) {
+            throw new IllegalArgumentException(
+                    "member " + member + " is not among the members of group " + config.group());
+        }
+        if (config.members().size() > 1 && host.network() instanceof TcpNetwork tcp
+                && tcp.boundAddresses().isEmpty()) {
+            throw new IllegalArgumentException("group " + config.group() + " has other members,"
+                    + " and member " + member + " does not listen for them");
+        }
+        int bytesMax = config.limits().proposalBytesMax();
+        if (bytesMax > recordBytesMax - Envelope.HEADER_BYTES) {
+            throw new IllegalArgumentException("proposalBytesMax is " + bytesMax
+                    + ", which does not fit into a record of the log: recordBytesMax is "
+                    + recordBytesMax + ", " + Envelope.HEADER_BYTES + " of them for the envelope");
+        }
+    }
+
+    /** Warns if the peers look for {@code member} at other ports than {@code bound}. This is no error: the network may map ports. */
+    public static void compareAddresses(GroupConfig config, long member, List<HostPort> bound) {
+        List<HostPort> configured = config.members().stream().filter(one -> one.id() == member)
+                .flatMap(one -> one.addresses().stream()).toList();
+        boolean isReached = configured.stream().anyMatch(address -> bound.stream()
+                .anyMatch(own -> own.port() == address.port()));
+        if (!configured.isEmpty() && !bound.isEmpty() && !isReached) {
+            LOGGER.log(Level.WARNING, "member " + Long.toHexString(member)
+                    + " listens at " + bound + ", but the other members look for it at "
+                    + configured + ": unless that leads here, correct RaftHostBuilder.listen or the"
+                    + " member's address in GroupConfig.members");
+        }
+    }
+}
