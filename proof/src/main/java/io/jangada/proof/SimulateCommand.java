@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
  * the first violation, and figures. Exit code 0: all promises were kept; 1: one was broken; 2: an argument was invalid, or not all required
  * rare points were reached.
  */
-@Command(name = "simulate", description = "Run clusters in virtual time against a hostile world, by seed.", mixinStandardHelpOptions = true)
+@Command(name = "simulate", description = "Run clusters in virtual time under faults; a seed decides each run.", mixinStandardHelpOptions = true)
 final class SimulateCommand implements Callable<Integer> {
     private static final int BAD = 2;
     private static final int SEED_BITS = 40;
@@ -42,13 +42,13 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "N", description = "How many seeds, one after the other (default: 1, or with --for as many as there is time for).")
     private @Nullable Integer seeds;
 
-    @Option(names = "--for", paramLabel = "TIME", description = "After this time, by the clock, no seed begins.")
+    @Option(names = "--for", paramLabel = "TIME", description = "Begin no seed after this real time.")
     private @Nullable String limit;
 
-    @Option(names = "--time", paramLabel = "TIME", description = "How long the world is hostile, in virtual time (default: 60s).")
+    @Option(names = "--time", paramLabel = "TIME", description = "How long the faults last, in virtual time (default: 60s).")
     private String time = "60s";
 
-    @Option(names = "--faults", paramLabel = "FAULTS", description = "What the world may do, such as crash,partition; all or none (default: all).")
+    @Option(names = "--faults", paramLabel = "FAULTS", description = "The faults to inject, such as crash,partition; all or none (default: all).")
     private String faults = "all";
 
     @Option(names = "--jobs", paramLabel = "J", description = "How many seeds run at the same time (default: 1).")
@@ -60,13 +60,13 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--learners", paramLabel = "N", description = "How many learners are added; the seed decides if not given.")
     private @Nullable Integer learners;
 
-    @Option(names = "--clients", paramLabel = "N", description = "How many clients ask; the seed decides if not given.")
+    @Option(names = "--clients", paramLabel = "N", description = "How many clients; the seed decides if not given.")
     private @Nullable Integer clients;
 
-    @Option(names = "--crowd", paramLabel = "N", description = "How many clients ask at the same moment, as the threads of one program do; the seed decides if not given.")
+    @Option(names = "--crowd", paramLabel = "N", description = "How many clients send a request at the same moment, as the threads of one program do; the seed decides if not given.")
     private @Nullable Integer crowd;
 
-    @Option(names = "--watchers", paramLabel = "N", description = "How many watch; the seed decides if not given.")
+    @Option(names = "--watchers", paramLabel = "N", description = "How many watchers; the seed decides if not given.")
     private @Nullable Integer watchers;
 
     @Option(names = "--rate", paramLabel = "N", description = "How many requests all clients together make in a virtual second; the seed decides if not given.")
@@ -75,10 +75,10 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--tick", paramLabel = "MS", description = "The members' unit of time, and the interval of heartbeats, in virtual milliseconds; the seed decides if not given.")
     private @Nullable Integer tick;
 
-    @Option(names = "--shrink", paramLabel = "RUNS", description = "How many runs a smaller scenario may take to find (default: 60).")
+    @Option(names = "--shrink", paramLabel = "RUNS", description = "How many runs the search for a smaller scenario may take (default: 60).")
     private int shrinkRuns = 60;
 
-    @Option(names = "--require-marks", description = "Fail if not every rare point was reached: for runs of a night.")
+    @Option(names = "--require-marks", description = "Fail unless the run reaches every rare point; for long runs.")
     private boolean requireMarks;
 
     @Override

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
  * Runs a cluster of real processes under load and faults, and checks the answers that its clients got (proof/README.md). Exit code 0: all
  * promises were kept; 1: one was broken; 2: an argument was invalid, or the cluster did not start; 3: undecided.
  */
-@Command(name = "torture", description = "Run a cluster under load and faults, and check what its clients were told.", mixinStandardHelpOptions = true)
+@Command(name = "torture", description = "Run a cluster under load and faults, and check the answers that its clients got.", mixinStandardHelpOptions = true)
 final class TortureCommand implements Callable<Integer>, IExitCodeExceptionMapper {
     /** The exit code if the test did not run. */
     private static final int NOT_RUN = 2;
@@ -43,10 +43,10 @@ final class TortureCommand implements Callable<Integer>, IExitCodeExceptionMappe
     @Option(names = "--faults", paramLabel = "LIST", defaultValue = "kill,pause,partition,delay,drop", description = "kill, kill-all, pause, partition, delay, drop, corrupt, clock, disk, with commas between; empty for none (default: ${DEFAULT-VALUE}).")
     private String faults = "";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides what is asked and which faults come (default: another each time).")
+    @Option(names = "--seed", paramLabel = "N", description = "Decides the requests and the faults (default: a fresh seed).")
     private @Nullable Long seed;
 
-    @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "How many ask at the same time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "How many clients send requests at the same time (default: ${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(names = "--rate", paramLabel = "N", defaultValue = "300", description = "How many operations a second at most (default: ${DEFAULT-VALUE}).")
@@ -58,7 +58,7 @@ final class TortureCommand implements Callable<Integer>, IExitCodeExceptionMappe
     @Option(names = "--server", paramLabel = "PROGRAM", description = "A server with etcd's flags (default: this program's own).")
     private @Nullable Path server;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "An empty folder for data and logs (default: a temporary one, which goes if every promise was kept).")
+    @Option(names = "--dir", paramLabel = "DIR", description = "An empty folder for data and logs (default: a temporary one, which is deleted if all checks pass).")
     private @Nullable Path folder;
 
     @Option(names = "--history", paramLabel = "FILE", description = "Where to write the history.")

@@ -25,16 +25,16 @@ public final class ClientOptions {
     @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "How long a request may take (default: ${DEFAULT-VALUE}).")
     private Duration commandTimeout = Duration.ZERO;
 
-    @Option(names = "--keepalive-time", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Between signs of life on a connection in use (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keepalive-time", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "The time between pings on a connection in use (default: ${DEFAULT-VALUE}).")
     private Duration keepaliveTime = Duration.ZERO;
 
-    @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "How long a connection may leave them unanswered (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "How long to wait for the answer to a ping (default: ${DEFAULT-VALUE}).")
     private Duration keepaliveTimeout = Duration.ZERO;
 
-    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "Who asks; a password that is not given is asked for.")
+    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "The user; if the password is missing, the command asks for it.")
     private String user = "";
 
-    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "The user's password; --user has the name alone then.")
+    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "The user's password; --user then has only the name.")
     private String password = "";
 
     @Option(names = {"-w",

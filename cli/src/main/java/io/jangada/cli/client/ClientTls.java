@@ -26,19 +26,19 @@ public final class ClientTls {
     /** As in gRPC, the slashes before the path of a Unix socket are optional. */
     private static final Pattern ENDPOINT = Pattern.compile("(https?(?=://)|unixs?):(?://)?(.*)");
 
-    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "Authorities of the members' certificates, PEM; else those that the operating system trusts.")
+    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "The authorities of the members' certificates, PEM (default: those that the operating system trusts).")
     private String authority = "";
 
-    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "The certificate to show, PEM.")
+    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "The client's certificate, PEM.")
     private String certificate = "";
 
     @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "Its private key, PEM.")
     private String key = "";
 
-    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Take every certificate: for tests only.")
+    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Accept every certificate: for tests only.")
     private boolean takesEveryone;
 
-    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "No TLS unless something else asks for it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use no TLS unless an endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
     /** Settings from the command's options. */

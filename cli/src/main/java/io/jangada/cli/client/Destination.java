@@ -6,22 +6,22 @@ import picocli.CommandLine.Option;
 
 /** The connection to a mirror's destination cluster. */
 public final class Destination {
-    @Option(names = "--dest-cacert", paramLabel = "FILE", description = "Authorities of its members' certificates, PEM.")
+    @Option(names = "--dest-cacert", paramLabel = "FILE", description = "The authorities of the destination's certificates, PEM.")
     private String authority = "";
 
-    @Option(names = "--dest-cert", paramLabel = "FILE", description = "The certificate to show there, PEM.")
+    @Option(names = "--dest-cert", paramLabel = "FILE", description = "The client's certificate for the destination, PEM.")
     private String certificate = "";
 
     @Option(names = "--dest-key", paramLabel = "FILE", description = "Its private key, PEM.")
     private String key = "";
 
-    @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "No TLS there unless something else asks for it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Use no TLS at the destination unless its endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
-    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "Who writes there; a password that is not given is asked for.")
+    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "The user at the destination; if the password is missing, the command asks for it.")
     private String user = "";
 
-    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "The password of that user; --dest-user has the name alone then.")
+    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "The password of that user; --dest-user then has only the name.")
     private String password = "";
 
     /**

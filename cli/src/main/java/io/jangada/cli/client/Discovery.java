@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
 /** Finds the members by the SRV records of a domain. */
 public final class Discovery {
     @Option(names = {"-d",
-        "--discovery-srv"}, paramLabel = "DOMAIN", hidden = true, description = "Ask the members that the SRV records of this domain name, not those of --endpoints.")
+        "--discovery-srv"}, paramLabel = "DOMAIN", hidden = true, description = "Find the endpoints in the SRV records of this domain instead of --endpoints.")
     private String domain = "";
 
     @Option(names = "--discovery-srv-name", paramLabel = "SUFFIX", hidden = true, description = "A suffix of the records' names.")
     private String suffix = "";
 
-    @Option(names = "--insecure-discovery", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Take records of members without TLS, too (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--insecure-discovery", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Also accept SRV records of members without TLS (default: ${DEFAULT-VALUE}).")
     private boolean takesPlain = true;
 
     /** The members from the SRV records; {@code otherwise} if no domain is given. */

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for alarms. */
-@Command(name = "alarm", description = "Alarms that are raised.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "alarm", description = "List or disarm alarms.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     AlarmListCommand.class,
     AlarmDisarmCommand.class})
 public final class AlarmCommand {}

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Disarms all raised alarms. */
-@Command(name = "disarm", description = "Put out all alarms.", mixinStandardHelpOptions = true)
+@Command(name = "disarm", description = "Disarm all alarms.", mixinStandardHelpOptions = true)
 final class AlarmDisarmCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Writes for a minute, and prints whether the cluster kept up. */
-@Command(name = "perf", description = "Write for a minute, and tell whether the cluster kept up.", mixinStandardHelpOptions = true)
+@Command(name = "perf", description = "Write for a minute, and check whether the cluster keeps up.", mixinStandardHelpOptions = true)
 final class CheckPerfCommand implements Callable<Integer> {
     private static final int SECONDS = 60;
     private static final int KEY_BYTES = 256;
@@ -27,7 +27,7 @@ final class CheckPerfCommand implements Callable<Integer> {
     @Mixin
     private CheckedLoad load = new CheckedLoad();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-perf/", description = "What its keys begin with (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-perf/", description = "The prefix of the test's keys (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
     @Override

@@ -21,7 +21,7 @@ final class CheckedLoad {
         SMALL, MEDIUM, LARGE, EXTRA_LARGE
     }
 
-    @Option(names = "--load", paramLabel = "s|m|l|xl", defaultValue = "s", description = "How much: small, medium, large or xLarge (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--load", paramLabel = "s|m|l|xl", defaultValue = "s", description = "The load: small, medium, large or xLarge (default: ${DEFAULT-VALUE}).")
     private String load = "s";
 
     @Option(names = "--auto-compact", description = "Compact the cluster's history afterwards.")

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Compacts the history: revisions before the given one can no longer be read. */
-@Command(name = "compaction", aliases = "compact", description = "Forget what was before a revision.", mixinStandardHelpOptions = true)
+@Command(name = "compaction", aliases = "compact", description = "Delete the history before a revision.", mixinStandardHelpOptions = true)
 public final class CompactionCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

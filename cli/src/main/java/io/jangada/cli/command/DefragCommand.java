@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Defragments the storage of members. */
-@Command(name = "defrag", description = "Give back the space of each endpoint's storage that is not used, or that of a member that is stopped.", mixinStandardHelpOptions = true)
+@Command(name = "defrag", description = "Free the unused space in the storage of each endpoint, or of a stopped member.", mixinStandardHelpOptions = true)
 public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -29,7 +29,7 @@ public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "That of a member that is stopped; no other member is asked.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The data directory of a stopped member; the command then uses no endpoint.")
     private String dataDir = "";
 
     @Option(names = "--timeout", hidden = true, description = "See hashkv.")

@@ -20,13 +20,13 @@ final class DelArguments implements TxnOperation {
     @Option(names = "--from-key", description = "KEY and all keys after it.")
     private boolean fromKey;
 
-    @Option(names = "--range", description = "Says that RANGE_END is meant; without it, there are 2 seconds to stop the command.")
+    @Option(names = "--range", description = "Confirm that you mean a range; without it, the command waits 2 seconds so that you can stop it.")
     private boolean range;
 
-    @Option(names = "--prev-kv", description = "Show what was deleted.")
+    @Option(names = "--prev-kv", description = "Print the deleted keys and values.")
     private boolean previous;
 
-    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key; with RANGE_END, all keys from it up to that.")
+    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END.")
     private List<String> arguments = List.of();
 
     /**

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Takes part in an election, or observes one. */
-@Command(name = "elect", description = "Be elected, and lead until Ctrl-C; or watch who leads.", mixinStandardHelpOptions = true)
+@Command(name = "elect", description = "Campaign, and lead until Ctrl-C; or watch who leads.", mixinStandardHelpOptions = true)
 public final class ElectCommand implements Callable<Integer> {
     private static final long TTL_SECONDS = 60;
 
@@ -34,7 +34,7 @@ public final class ElectCommand implements Callable<Integer> {
     @Option(names = {"-l", "--listen"}, description = "Only watch who leads.")
     private boolean listen;
 
-    @Parameters(paramLabel = "NAME [PROPOSAL]", arity = "0..*", description = "The election, and what the leader says of itself.")
+    @Parameters(paramLabel = "NAME [PROPOSAL]", arity = "0..*", description = "The election, and the value that the leader publishes.")
     private List<String> arguments = List.of();
 
     @Override

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints each endpoint's hash of keys and values. */
-@Command(name = "hashkv", description = "Tell each endpoint's hash of keys and values.", mixinStandardHelpOptions = true)
+@Command(name = "hashkv", description = "Print each endpoint's hash of keys and values.", mixinStandardHelpOptions = true)
 final class EndpointHashKvCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints whether each endpoint is healthy. */
-@Command(name = "health", description = "Tell whether each endpoint serves.", mixinStandardHelpOptions = true)
+@Command(name = "health", description = "Check whether each endpoint is healthy.", mixinStandardHelpOptions = true)
 final class EndpointHealthCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

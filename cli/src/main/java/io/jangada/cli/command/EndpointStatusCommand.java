@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints each endpoint's status. */
-@Command(name = "status", description = "Tell each endpoint's status.", mixinStandardHelpOptions = true)
+@Command(name = "status", description = "Print each endpoint's status.", mixinStandardHelpOptions = true)
 final class EndpointStatusCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -36,13 +36,13 @@ final class GetArguments implements TxnOperation {
     @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The state to read; 0 for the newest (default: ${DEFAULT-VALUE}).")
     private long revision;
 
-    @Option(names = "--keys-only", description = "Without the values.")
+    @Option(names = "--keys-only", description = "Print no values.")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "How many keys there are, not which; with --write-out=fields only.")
+    @Option(names = "--count-only", description = "Print only the number of keys; with --write-out=fields only.")
     private boolean countOnly;
 
-    @Option(names = "--print-value-only", description = "Without the keys; with --write-out=simple only.")
+    @Option(names = "--print-value-only", description = "Print no keys; with --write-out=simple only.")
     private boolean valuesOnly;
 
     @Option(names = "--stream", description = "Have the server send the keys part by part.")
@@ -54,7 +54,7 @@ final class GetArguments implements TxnOperation {
     @Mixin
     private RevisionFilter filter = new RevisionFilter();
 
-    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key; with RANGE_END, all keys from it up to that.")
+    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END.")
     private List<String> arguments = List.of();
 
     boolean valuesOnly() {

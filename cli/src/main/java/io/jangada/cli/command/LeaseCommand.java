@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for leases. */
-@Command(name = "lease", description = "Leases: keys that end with their owner's last sign of life.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "lease", description = "Manage leases, whose keys expire unless a client renews them.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     LeaseGrantCommand.class,
     LeaseRevokeCommand.class,
     LeaseTimeToLiveCommand.class,

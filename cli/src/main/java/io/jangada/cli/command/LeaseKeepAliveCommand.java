@@ -22,7 +22,7 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--once", description = "Once only.")
+    @Option(names = "--once", description = "Renew the lease once, and exit.")
     private boolean once;
 
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The lease, in hexadecimal.")

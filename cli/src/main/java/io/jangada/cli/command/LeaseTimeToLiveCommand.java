@@ -13,12 +13,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints how many seconds a lease has left. */
-@Command(name = "timetolive", description = "Tell what a lease has left.", mixinStandardHelpOptions = true)
+@Command(name = "timetolive", description = "Print the time that a lease has left.", mixinStandardHelpOptions = true)
 final class LeaseTimeToLiveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--keys", description = "Name its keys, too.")
+    @Option(names = "--keys", description = "Also print its keys.")
     private boolean keys;
 
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The lease, in hexadecimal.")

@@ -27,7 +27,7 @@ public final class LockCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "How long the lock outlives a holder that gives no sign of life (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "How long the lock stays after its holder stops renewing it (default: ${DEFAULT-VALUE}).")
     private long ttlSeconds;
 
     @Parameters(paramLabel = "NAME [-- COMMAND...]", arity = "0..*", description = "The lock, and what to run while it is held.")

@@ -16,18 +16,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Adds a member. */
-@Command(name = "add", description = "Add a member, which is started afterwards.", mixinStandardHelpOptions = true)
+@Command(name = "add", description = "Add a member. Start it afterwards.", mixinStandardHelpOptions = true)
 final class MemberAddCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "Where the others will reach it, separated by commas.")
+    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "The URLs at which the other members reach it, separated by commas.")
     private List<String> peerUrls = List.of();
 
-    @Option(names = "--learner", description = "Without a vote until it is promoted.")
+    @Option(names = "--learner", description = "Add a learner, which does not vote until you promote it.")
     private boolean learner;
 
-    @Parameters(paramLabel = "NAME", arity = "0..*", description = "What the member will be called.")
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "The member's name.")
     private List<String> arguments = List.of();
 
     @Override

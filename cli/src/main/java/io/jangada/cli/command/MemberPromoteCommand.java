@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Promotes a learner to a voting member. */
-@Command(name = "promote", description = "Make a voter of a learner that has caught up.", mixinStandardHelpOptions = true)
+@Command(name = "promote", description = "Promote a learner that has caught up to a voter.", mixinStandardHelpOptions = true)
 final class MemberPromoteCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

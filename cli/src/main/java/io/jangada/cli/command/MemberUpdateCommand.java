@@ -15,12 +15,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Changes the peer URLs of a member. */
-@Command(name = "update", description = "Give a member other peer URLs.", mixinStandardHelpOptions = true)
+@Command(name = "update", description = "Change the peer URLs of a member.", mixinStandardHelpOptions = true)
 final class MemberUpdateCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "Where the others reach it, separated by commas.")
+    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "The URLs at which the other members reach it, separated by commas.")
     private List<String> peerUrls = List.of();
 
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The member, in hexadecimal.")

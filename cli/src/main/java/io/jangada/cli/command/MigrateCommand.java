@@ -16,17 +16,17 @@ import picocli.CommandLine.Option;
  * Checks the arguments of etcdutl's {@code migrate}, which converts data between the formats of etcd's versions. Jangada has a format of
  * its own, so there is nothing to convert.
  */
-@Command(name = "migrate", description = "Tell whether a data directory is of a version of etcd; the way to another version is a snapshot.", mixinStandardHelpOptions = true)
+@Command(name = "migrate", description = "Check that a data directory suits a version of etcd. To move to another version, use a snapshot.", mixinStandardHelpOptions = true)
 public final class MigrateCommand implements Callable<Integer> {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+");
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "That of a member that is stopped.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "The data directory of a stopped member.")
     private String dataDir = "";
 
     @Option(names = "--target-version", paramLabel = "X.Y", required = true, description = "The version of etcd.")
     private String target = "";
 
-    @Option(names = "--force", hidden = true, description = "Without effect.")
+    @Option(names = "--force", hidden = true, description = "Has no effect.")
     private boolean unusedForce;
 
     @Mixin

@@ -20,7 +20,7 @@ final class PutArguments implements TxnOperation {
     @Option(names = "--lease", paramLabel = "ID", defaultValue = "0", description = "The lease, in hexadecimal, that owns the key from now on.")
     private String lease = "0";
 
-    @Option(names = "--prev-kv", description = "Show what was there before.")
+    @Option(names = "--prev-kv", description = "Print the previous key and value.")
     private boolean previous;
 
     @Option(names = "--ignore-value", description = "Keep the value that the key has.")

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Prints the permissions of a role. */
-@Command(name = "get", description = "Tell what a role permits.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Print the permissions of a role.", mixinStandardHelpOptions = true)
 final class RoleGetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

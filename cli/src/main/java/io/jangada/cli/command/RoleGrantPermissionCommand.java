@@ -25,7 +25,7 @@ final class RoleGrantPermissionCommand implements Callable<Integer> {
     @Mixin
     private PermissionKeys keys = new PermissionKeys();
 
-    @Parameters(paramLabel = "ROLE read|write|readwrite KEY [ENDKEY]", arity = "0..*", description = "The role, what it may, and the keys: KEY, or from KEY up to ENDKEY.")
+    @Parameters(paramLabel = "ROLE read|write|readwrite KEY [ENDKEY]", arity = "0..*", description = "The role, the kind of access, and the keys: KEY, or from KEY up to ENDKEY.")
     private List<String> arguments = List.of();
 
     @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Creates a member's data directory from a snapshot file, with the flags of etcd's restore. */
-@Command(name = "restore", description = "Make the data directory of a member of a new cluster out of a snapshot of etcd's, 3.4 to 3.7, or of Jangada's. To be run for each member, with the same file.", mixinStandardHelpOptions = true)
+@Command(name = "restore", description = "Create a member's data directory for a new cluster, from a snapshot of Jangada or of etcd 3.4 to 3.7. Run it for each member, with the same file.", mixinStandardHelpOptions = true)
 final class SnapshotRestoreCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
@@ -27,13 +27,13 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Option(names = "--data-dir", defaultValue = "", description = "The directory to make (default: NAME.etcd).")
     private String dataDir = "";
 
-    @Option(names = "--wal-dir", defaultValue = "", description = "Where the write-ahead log is to be, if not in the data directory.")
+    @Option(names = "--wal-dir", defaultValue = "", description = "The directory for the write-ahead log, if it is not in the data directory.")
     private String walDir = "";
 
     @Option(names = "--initial-cluster", defaultValue = "", description = "All members of the new cluster, as NAME=URL,… (default: this one).")
     private String initialCluster = "";
 
-    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Keeps clusters from the same addresses apart (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Distinguishes clusters that have the same addresses (default: ${DEFAULT-VALUE}).")
     private String initialClusterToken = "";
 
     @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "How other members will reach this one (default: ${DEFAULT-VALUE}).")
@@ -42,13 +42,13 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Skip N revisions, for clients that have seen more than the snapshot has; with --mark-compacted (default: ${DEFAULT-VALUE}).")
     private long bumpRevision;
 
-    @Option(names = "--mark-compacted", description = "Count all before the new revision as compacted, so that watches of old revisions end; with --bump-revision.")
+    @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, so that watches of old revisions end; with --bump-revision.")
     private boolean markCompacted;
 
-    @Option(names = "--skip-hash-check", description = "Take a file without a SHA-256, such as a copied database, or with a wrong one.")
+    @Option(names = "--skip-hash-check", description = "Accept a file without a SHA-256, such as a copied database, or with a wrong one.")
     private boolean skipHashCheck;
 
-    @Option(names = "--initial-memory-map-size", paramLabel = "BYTES", hidden = true, description = "Without effect: the database is not mapped into memory.")
+    @Option(names = "--initial-memory-map-size", paramLabel = "BYTES", hidden = true, description = "Has no effect: the database is not mapped into memory.")
     private String unusedMapBytes = "";
 
     @Mixin

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Saves one member's state to a file. The file gets its final name only after it is complete, checked and synced to disk. */
-@Command(name = "save", description = "Save the state of the first member that answers, or of a stopped one, to a file; an older one of that name is replaced.", mixinStandardHelpOptions = true)
+@Command(name = "save", description = "Save the state of the first member that answers, or of a stopped member, to a file. Replaces an existing file.", mixinStandardHelpOptions = true)
 final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -35,7 +35,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save what a member that is stopped has in its data directory; no other member is needed.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save the state in the data directory of a stopped member; this needs no cluster.")
     private String dataDir = "";
 
     @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Where its write-ahead log is, if not in the data directory.")

@@ -18,7 +18,7 @@ public final class TxnCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = {"-i", "--interactive"}, description = "Say which part comes next.")
+    @Option(names = {"-i", "--interactive"}, description = "Prompt for each part.")
     private boolean interactive;
 
     @Parameters(arity = "0..*", hidden = true)

@@ -24,13 +24,13 @@ final class UserAddCommand implements Callable<Integer> {
     @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The password.")
     private String newPassword = "";
 
-    @Option(names = "--no-password", description = "Known by a certificate alone.")
+    @Option(names = "--no-password", description = "The user has no password, and logs in with a certificate.")
     private boolean noPassword;
 
     @Mixin
     private TypedPassword typed = new TypedPassword();
 
-    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "The name; a password that is not given is asked for.")
+    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "The name; if the password is missing, the command asks for it.")
     private List<String> arguments = List.of();
 
     @Override

@@ -16,12 +16,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints the roles of a user. */
-@Command(name = "get", description = "Tell the roles of a user.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Print the roles of a user.", mixinStandardHelpOptions = true)
 final class UserGetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--detail", description = "What the roles permit, too.")
+    @Option(names = "--detail", description = "Also print the permissions of the roles.")
     private boolean detail;
 
     @Parameters(paramLabel = "USER", arity = "0..*", description = "The name.")

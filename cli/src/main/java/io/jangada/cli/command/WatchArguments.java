@@ -17,16 +17,16 @@ final class WatchArguments {
     @Option(names = "--prefix", description = "All keys that begin with KEY.")
     private boolean prefix;
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The first revision to be told; 0 for the next one (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The first revision to print; 0 for the next one (default: ${DEFAULT-VALUE}).")
     private long revision;
 
-    @Option(names = "--prev-kv", description = "Show what was there before, too.")
+    @Option(names = "--prev-kv", description = "Also print the previous key and value.")
     private boolean previous;
 
-    @Option(names = "--progress-notify", description = "Be told from time to time how far the watch is.")
+    @Option(names = "--progress-notify", description = "Print the watch's revision from time to time.")
     private boolean progressNotify;
 
-    @Parameters(paramLabel = "KEY [RANGE_END] [-- COMMAND...]", arity = "0..*", description = "The key; with RANGE_END, all keys from it up to that; with a COMMAND, run it for each event.")
+    @Parameters(paramLabel = "KEY [RANGE_END] [-- COMMAND...]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END. A COMMAND runs for each event.")
     private List<String> arguments = List.of();
 
     /**
