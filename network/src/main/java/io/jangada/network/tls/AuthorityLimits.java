@@ -6,14 +6,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.PKIXCertPathBuilderResult;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.GeneralSubtree;
-import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
-import org.bouncycastle.asn1.x509.NameConstraints;
-import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
 /**
  * Checks the limits in a trusted authority's own certificate: for which names it may sign, and how
@@ -21,6 +13,8 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
  * isValid). Pure functions.
  */
 final class AuthorityLimits {
+    private static final String NAME_CONSTRAINTS = "2.5.29.30";
+
     private AuthorityLimits() {}
 
     /** Throws if the certification path violates a limit of its authority. */
@@ -34,49 +28,27 @@ final class AuthorityLimits {
             throw new CertificateException(name(authority) + " allows " + betweenMax
                     + " authorities below it, not " + between);
         }
-        Extension limits = new JcaX509CertificateHolder(authority)
-                .getExtension(Extension.nameConstraints);
-        if (limits != null) {
-            PKIXNameConstraintValidator allowed = allowed(
-                    NameConstraints.getInstance(limits.getParsedValue()));
-            for (Certificate one : path) {
-                checkNames((X509Certificate) one, allowed, authority);
-            }
+        if (authority.getExtensionValue(NAME_CONSTRAINTS) != null) {
+            requireCheckable(authority);
+            AllowedNames.check(authority, path);
         }
     }
 
-    private static PKIXNameConstraintValidator allowed(NameConstraints limits) {
-        PKIXNameConstraintValidator allowed = new PKIXNameConstraintValidator();
-        if (limits.getPermittedSubtrees() != null) {
-            allowed.intersectPermittedSubtree(limits.getPermittedSubtrees());
-        }
-        if (limits.getExcludedSubtrees() != null) {
-            for (GeneralSubtree excluded : limits.getExcludedSubtrees()) {
-                allowed.addExcludedSubtree(excluded);
-            }
-        }
-        return allowed;
-    }
-
-    private static void checkNames(X509Certificate certificate, PKIXNameConstraintValidator allowed,
-            X509Certificate authority) throws CertificateException {
-        Extension names = new JcaX509CertificateHolder(certificate)
-                .getExtension(Extension.subjectAlternativeName);
-        if (names == null) {
+    /** Throws if {@code authority} has limits that need a library that is missing. */
+    static void requireCheckable(X509Certificate authority) throws CertificateException {
+        if (authority.getExtensionValue(NAME_CONSTRAINTS) == null) {
             return;
         }
-        for (GeneralName name : GeneralNames.getInstance(names.getParsedValue()).getNames()) {
-            try {
-                allowed.checkPermitted(name);
-                allowed.checkExcluded(name);
-            } catch (NameConstraintValidatorException ignored) {
-                throw new CertificateException(name(certificate) + " has a name that "
-                        + name(authority) + " does not allow: " + name.getName());
-            }
+        try {
+            Class.forName("org.bouncycastle.cert.jcajce.JcaX509CertificateHolder");
+        } catch (ClassNotFoundException missing) {
+            throw new CertificateException(name(authority) + " has name constraints. To check them,"
+                    + " add the dependency org.bouncycastle:bcpkix-jdk18on; on the module path,"
+                    + " also add \"requires org.bouncycastle.pkix\"", missing);
         }
     }
 
-    private static String name(X509Certificate certificate) {
+    static String name(X509Certificate certificate) {
         return "the certificate of " + certificate.getSubjectX500Principal();
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.network.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -19,20 +18,11 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMEncryptedKeyPair;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads certificates and keys from PEM files. Pure functions over the file system; they block. */
 final class PemFiles {
     private static final long FILE_BYTES_MAX = 1 << 20;
     private static final String X509 = "X.509";
-    private static final String CERTIFICATE = "CERTIFICATE";
 
     private PemFiles() {}
 
@@ -54,17 +44,29 @@ final class PemFiles {
         return certificates;
     }
 
+    /** As {@link #certificates(Path)}, for authorities whose limits this process can check. */
+    static List<X509Certificate> authorities(Path file) throws TlsFileException {
+        List<X509Certificate> authorities = certificates(file);
+        try {
+            for (X509Certificate one : authorities) {
+                AuthorityLimits.requireCheckable(one);
+            }
+        } catch (CertificateException e) {
+            throw new TlsFileException(file, String.valueOf(e.getMessage()), e);
+        }
+        return authorities;
+    }
+
     /** The DER encodings of the certificates in {@code file}; empty if it is unreadable. */
     static List<ByteBuffer> encoded(Path file) {
         List<ByteBuffer> certificates = new ArrayList<>();
-        try (var reader = reader(read(file))) {
-            for (PemObject next = reader.readPemObject(); next != null; next = reader
-                    .readPemObject()) {
-                if (next.getType().equals(CERTIFICATE)) {
-                    certificates.add(ByteBuffer.wrap(next.getContent()));
+        try {
+            for (PemBlock block : PemBlock.allOf(read(file))) {
+                if (block.type().equals(PemBlock.CERTIFICATE)) {
+                    certificates.add(ByteBuffer.wrap(block.content()));
                 }
             }
-        } catch (IOException | RuntimeException noPem) {
+        } catch (IOException noPem) {
             return certificates;
         }
         return certificates;
@@ -73,7 +75,7 @@ final class PemFiles {
     private static List<X509Certificate> certificates(byte[] bytes)
             throws IOException, CertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
-        if (!new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
+        if (!new String(bytes, StandardCharsets.ISO_8859_1).contains(PemBlock.BEGIN)) {
             for (Certificate one : CertificateFactory.getInstance(X509)
                     .generateCertificates(new ByteArrayInputStream(bytes))) {
                 // The file has DER certificates or none.
@@ -81,19 +83,12 @@ final class PemFiles {
             }
             return certificates;
         }
-        try (var reader = reader(bytes)) {
-            for (PemObject next = reader.readPemObject(); next != null; next = reader
-                    .readPemObject()) {
-                if (next.getType().equals(CERTIFICATE)) {
-                    certificates.add(certificate(next.getContent()));
-                }
+        for (PemBlock block : PemBlock.allOf(bytes)) {
+            if (block.type().equals(PemBlock.CERTIFICATE)) {
+                certificates.add(certificate(block.content()));
             }
         }
         return List.copyOf(certificates);
-    }
-
-    private static PemReader reader(byte[] bytes) {
-        return new PemReader(new StringReader(new String(bytes, StandardCharsets.ISO_8859_1)));
     }
 
     static X509Certificate certificate(byte[] der) throws CertificateException {
@@ -120,34 +115,20 @@ final class PemFiles {
 
     /** The first private key in {@code file}. */
     static PrivateKey key(Path file) throws TlsFileException {
-        String text = new String(read(file), StandardCharsets.US_ASCII);
-        try (var parser = new PEMParser(new StringReader(text))) {
-            for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
-                switch (next) {
-                    case PrivateKeyInfo info -> {
-                        return new JcaPEMKeyConverter().getPrivateKey(info);
-                    }
-                    case PEMKeyPair pair -> {
-                        return new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
-                    }
-                    case PKCS8EncryptedPrivateKeyInfo ignored -> throw encrypted(file);
-                    case PEMEncryptedKeyPair ignored -> throw encrypted(file);
-                    default -> {
-                    } // The same file may also have curve parameters or a certificate.
-                }
-            }
-        } catch (TlsFileException e) {
-            throw e;
+        // The same file may also have curve parameters or a certificate.
+        PemBlock block = PemBlock.allOf(read(file)).stream()
+                .filter(one -> one.type().endsWith(PemBlock.PRIVATE_KEY)).findFirst()
+                .orElseThrow(() -> new TlsFileException(file, "no private key in it"));
+        if (block.isEncrypted()) {
+            throw new TlsFileException(file,
+                    "the key is encrypted, and nobody is there to ask for a password");
+        }
+        try {
+            return PrivateKeys.of(block);
         } catch (IOException | RuntimeException e) {
-            // The parser throws unchecked exceptions for some malformed keys.
+            // The JDK throws unchecked exceptions for some malformed keys.
             throw new TlsFileException(file, "not a private key: " + e.getMessage(), e);
         }
-        throw new TlsFileException(file, "no private key in it");
-    }
-
-    private static TlsFileException encrypted(Path file) {
-        return new TlsFileException(file,
-                "the key is encrypted, and nobody is there to ask for a password");
     }
 
     private static byte[] read(Path file) throws TlsFileException {

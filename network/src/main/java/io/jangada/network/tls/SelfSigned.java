@@ -1,10 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,21 +17,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Date;
 import java.util.List;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * Creates a self-signed certificate for a member, for clusters without an authority. As with etcd's
@@ -45,7 +28,6 @@ public final class SelfSigned {
     /** The default of etcd's --self-signed-cert-validity. */
     public static final Duration VALIDITY = Duration.ofDays(365);
     private static final Duration CLOCKS_APART = Duration.ofHours(1);
-    private static final int SERIAL_BITS = 127;
 
     private SelfSigned() {}
 
@@ -90,46 +72,17 @@ public final class SelfSigned {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), random);
             KeyPair pair = generator.generateKeyPair();
-            String key = pem(new JcaPKCS8Generator(pair.getPrivate(), null));
+            byte[] certificate = SelfSignedCertificate.of(pair, hosts, now.minus(CLOCKS_APART),
+                    now.plus(validity));
             // The certificate is written last: if it is missing, the next call creates both files
             // again.
             Files.deleteIfExists(tls.certificateFile());
-            write(tls.keyFile(), key);
-            write(tls.certificateFile(), pem(certificate(pair, hosts, now, validity)));
-        } catch (GeneralSecurityException | OperatorCreationException e) {
+            write(tls.keyFile(),
+                    PemBlock.text(PemBlock.PRIVATE_KEY, pair.getPrivate().getEncoded()));
+            write(tls.certificateFile(), PemBlock.text(PemBlock.CERTIFICATE, certificate));
+        } catch (GeneralSecurityException e) {
             throw new IOException("cannot make a certificate: " + e.getMessage(), e);
         }
-    }
-
-    private static X509CertificateHolder certificate(KeyPair pair, List<String> hosts,
-            Instant now, Duration validity) throws IOException, OperatorCreationException {
-        var name = new X500Name("O=jangada");
-        var builder = new JcaX509v3CertificateBuilder(name,
-                new BigInteger(SERIAL_BITS, new SecureRandom()),
-                Date.from(now.minus(CLOCKS_APART)), Date.from(now.plus(validity)), name,
-                pair.getPublic());
-        builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
-        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(
-                new KeyPurposeId[]{KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
-        if (!hosts.isEmpty()) {
-            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(
-                    hosts.stream().map(SelfSigned::alternative).toArray(GeneralName[]::new)));
-        }
-        return builder.build(
-                new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
-    }
-
-    private static GeneralName alternative(String host) {
-        boolean address = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
-        return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
-    }
-
-    private static String pem(Object object) throws IOException {
-        var text = new StringWriter();
-        try (var writer = new JcaPEMWriter(text)) {
-            writer.writeObject(object);
-        }
-        return text.toString();
     }
 
     /**

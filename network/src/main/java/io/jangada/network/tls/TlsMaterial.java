@@ -31,8 +31,8 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
     static TlsMaterial load(PeerTls tls) throws TlsFileException {
         Shown acceptor = shown(new KeyFiles(tls.certificateFile(), tls.keyFile()));
         List<X509Certificate> authorities = switch (tls.trust()) {
-            case PeerTrust.Mutual mutual -> PemFiles.certificates(mutual.authorityFile());
-            case PeerTrust.AcceptorOnly only -> PemFiles.certificates(only.authorityFile());
+            case PeerTrust.Mutual mutual -> PemFiles.authorities(mutual.authorityFile());
+            case PeerTrust.AcceptorOnly only -> PemFiles.authorities(only.authorityFile());
             case PeerTrust.PublicAuthorities ignored ->
                 SystemAuthorities.all();
             case PeerTrust.Anyone ignored -> List.of();

@@ -8,9 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SelfSignedTest {
     private static final List<String> HOSTS = List.of("127.0.0.1", "::1", "a.example");
@@ -31,6 +37,27 @@ class SelfSignedTest {
         assertThat(made.trust()).isEqualTo(new PeerTrust.Anyone());
         X509Certificate certificate = PemFiles.certificates(made.certificateFile()).get(0);
         assertThat(HOSTS).allMatch(host -> CertificateNames.isFor(host, certificate));
+    }
+
+    /** After 2049, a time has another form. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 100 * 365})
+    void isSignedByItsKeyForBothEndsAndAllHosts(long days) throws Exception {
+        PeerTls made = SelfSigned.in(directory, List.of("m1.example", "127.0.0.1", "::1"),
+                Duration.ofDays(days), clock);
+
+        X509Certificate certificate = TlsMaterial.load(made).certificate();
+        certificate.verify(certificate.getPublicKey());
+        assertThat(certificate.getVersion()).isEqualTo(3);
+        assertThat(certificate.getNotAfter().toInstant()).isEqualTo(
+                clock.instant().plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.SECONDS));
+        assertThat(certificate.getKeyUsage()).startsWith(true).containsOnlyOnce(true);
+        assertThat(certificate.getExtendedKeyUsage()).containsExactly(
+                KeyPurposeId.id_kp_serverAuth.getId(), KeyPurposeId.id_kp_clientAuth.getId());
+        assertThat(certificate.getSubjectAlternativeNames()).containsExactly(
+                List.of(GeneralName.dNSName, "m1.example"),
+                List.of(GeneralName.iPAddress, "127.0.0.1"),
+                List.of(GeneralName.iPAddress, "0:0:0:0:0:0:0:1"));
     }
 
     @Test

@@ -1,0 +1,89 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.network.tls;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.Arrays;
+
+/**
+ * Writes and takes apart values in DER (X.690, 8.1), as far as keys and a self-signed certificate
+ * need it. The JDK parses and checks every result. A library for this would be twice as large as
+ * all else that an embedder carries. Pure functions.
+ */
+final class Der {
+    static final int BIT_STRING = 0x03;
+    static final int OCTET_STRING = 0x04;
+    static final int UTC_TIME = 0x17;
+    static final int GENERALIZED_TIME = 0x18;
+    /** Add the number of a field whose value is wrapped. */
+    static final int EXPLICIT = 0xa0;
+    /** Add the number of a field whose value is plain bytes. */
+    static final int IMPLICIT = 0x80;
+    private static final int INTEGER = 0x02;
+    private static final int SEQUENCE = 0x30;
+    private static final int LONG_FORM = 0x80;
+    private static final int LENGTH_BYTES_MAX = 3;
+
+    private Der() {}
+
+    static byte[] value(int tag, byte[]... contents) {
+        var out = new ByteArrayOutputStream();
+        out.write(tag);
+        int length = Arrays.stream(contents).mapToInt(one -> one.length).sum();
+        if (length < LONG_FORM) {
+            out.write(length);
+        } else {
+            int count = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
+            out.write(LONG_FORM | count);
+            for (int i = count - 1; i >= 0; i--) {
+                out.write(length >> (Byte.SIZE * i));
+            }
+        }
+        Arrays.stream(contents).forEach(out::writeBytes);
+        return out.toByteArray();
+    }
+
+    static byte[] sequence(byte[]... values) {
+        return value(SEQUENCE, values);
+    }
+
+    static byte[] integer(BigInteger number) {
+        return value(INTEGER, number.toByteArray());
+    }
+
+    /** The contents of the first value with {@code tag} in {@code sequence}. */
+    static byte[] field(byte[] sequence, int tag) throws IOException {
+        for (int at = Span.of(sequence, 0).from(); at < sequence.length;) {
+            Span contents = Span.of(sequence, at);
+            if (Byte.toUnsignedInt(sequence[at]) == tag) {
+                return Arrays.copyOfRange(sequence, contents.from(), contents.to());
+            }
+            at = contents.to();
+        }
+        throw new IOException("a field is missing");
+    }
+
+    /** Where the contents of a value are. */
+    private record Span(int from, int to) {
+        static Span of(byte[] der, int at) throws IOException {
+            int from = at + 2;
+            require(from <= der.length);
+            int length = Byte.toUnsignedInt(der[at + 1]);
+            if (length >= LONG_FORM) {
+                int count = length - LONG_FORM;
+                require(count <= LENGTH_BYTES_MAX && from + count <= der.length);
+                length = new BigInteger(1, der, from, count).intValue();
+                from += count;
+            }
+            require(from + length <= der.length);
+            return new Span(from, from + length);
+        }
+
+        private static void require(boolean fits) throws IOException {
+            if (!fits) {
+                throw new IOException("a field is cut short");
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.network.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
+import java.util.Arrays;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keys that BouncyCastle has written, read without it. */
+class PemFilesTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"RSA, 1024", "RSASSA-PSS, 1024", "EC, 256", "EC, 384", "EC, 521", "EdDSA, 255"})
+    void readsPkcs8(String algorithm, int bits) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        PrivateKey key = generator.generateKeyPair().getPrivate();
+
+        assertThat(read(pem(new PemObject("PRIVATE KEY", key.getEncoded())))).isEqualTo(key);
+    }
+
+    @Test
+    void readsPkcs1() throws Exception {
+        PrivateKey key = TestAuthority.pair("RSA", "1024").getPrivate();
+        assertThat(pem(key)).contains("BEGIN RSA PRIVATE KEY");
+
+        assertThat(read(pem(key))).isEqualTo(key);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secp256r1", "secp384r1", "secp521r1"})
+    void readsSec1AmongOtherTextAndWithWindowsLineEnds(String curve) throws Exception {
+        KeyPair pair = TestAuthority.pair("EC", curve);
+        String text = "Bag Attributes\n" + pem(new PemObject("EC PARAMETERS", new byte[]{5, 0}))
+                + pem(new PemObject("EC PRIVATE KEY", sec1(pair)));
+
+        ECPrivateKey read = (ECPrivateKey) read(text.replace("\n", " \r\n"));
+
+        ECPrivateKey written = (ECPrivateKey) pair.getPrivate();
+        assertThat(read.getS()).isEqualTo(written.getS());
+        assertThat(read.getParams().getOrder()).isEqualTo(written.getParams().getOrder());
+    }
+
+    @Test
+    void refusesAKeyThatIsCutShortAnywhere() throws Exception {
+        byte[] key = sec1(TestAuthority.pair("EC", "secp521r1"));
+        for (int length = 0; length < key.length; length++) {
+            refused(pem(new PemObject("EC PRIVATE KEY", Arrays.copyOf(key, length))),
+                    "not a private key");
+        }
+    }
+
+    @Test
+    void saysWhatIsWrongWithAKey() throws Exception {
+        refused(pem(new PemObject("ENCRYPTED PRIVATE KEY", new byte[8])), "is encrypted");
+        refused(pem(new PemObject("RSA PRIVATE KEY", new byte[8])).replaceFirst("\n",
+                "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n"), "is encrypted");
+        refused(pem(new PemObject("OPENSSH PRIVATE KEY", new byte[8])), "none of PKCS#8");
+        refused("-----BEGIN PRIVATE KEY-----\nQUJD\n", "-----END PRIVATE KEY----- is missing");
+        refused("-----BEGIN PRIVATE KEY-----\n?\n-----END PRIVATE KEY-----", "not Base64");
+    }
+
+    /** With curve and public key, as openssl writes it. */
+    private static byte[] sec1(KeyPair pair) throws IOException {
+        ECPrivateKey key = (ECPrivateKey) pair.getPrivate();
+        var shown = new DERBitString(SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded())
+                .getPublicKeyData().getBytes());
+        var curve = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKeyAlgorithm()
+                .getParameters();
+        return new org.bouncycastle.asn1.sec.ECPrivateKey(key.getParams().getOrder().bitLength(),
+                key.getS(), shown, curve).getEncoded();
+    }
+
+    private static String pem(Object object) throws IOException {
+        var text = new StringWriter();
+        try (var writer = new JcaPEMWriter(text)) {
+            writer.writeObject(object);
+        }
+        return text.toString();
+    }
+
+    private PrivateKey read(String text) throws IOException {
+        return PemFiles.key(Files.writeString(directory.resolve("key.pem"), text));
+    }
+
+    private void refused(String text, String reason) {
+        assertThatThrownBy(() -> read(text)).isInstanceOf(TlsFileException.class)
+                .hasMessageContaining(reason);
+    }
+}
