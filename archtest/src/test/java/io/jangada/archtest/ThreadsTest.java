@@ -36,7 +36,8 @@ class ThreadsTest {
             "(java.lang.Thread.(ofPlatform|ofVirtual|startVirtualThread|<init>)"
                     + "|java.util.concurrent.Executors.new.*"
                     + "|java.util.concurrent.(Scheduled)?ThreadPoolExecutor.<init>"
-                    + "|io.netty.channel.MultiThreadIoEventLoopGroup.<init>)\\(.*");
+                    + "|io.netty.channel.*EventLoopGroup.<init>"
+                    + "|io.jangada.network.tcp.NettyLoops.create)\\(.*");
     private static final Pattern MAKES_VIRTUAL_THREADS = Pattern.compile(
             "(java.lang.Thread.(ofVirtual|startVirtualThread)|.*Executors.newVirtualThread.*)\\(.*");
     private static final Pattern LOOKS_NAMES_UP = Pattern.compile(

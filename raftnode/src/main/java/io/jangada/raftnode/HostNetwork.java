@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.network.Network;
+import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
 import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
@@ -10,7 +11,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFileException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -32,7 +33,7 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
             return new HostNetwork(from.pluggedNetwork().get(), null);
         }
         TcpOptions options = options(from);
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, TcpRuntime.ioHandlers());
+        EventLoopGroup loops = NettyLoops.create(1, new DefaultThreadFactory("network"));
         TcpRuntime runtime = new TcpRuntime(loops, from.loops().background(), from.random(),
                 InstantSource.system());
         return new HostNetwork(

@@ -15,6 +15,7 @@ import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
+import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
@@ -63,7 +64,7 @@ import io.jangada.server.metrics.TimedBackend;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -135,9 +136,8 @@ public final class EtcdServer implements AutoCloseable {
         this.answers = new LongAnswers(new SecureRandom(), metrics::sent);
         this.ending = new Ending(config.name(), this::releaseAll);
         this.budget = new ResponseBudget(config.limits().responseBytesMax());
-        this.netty = new MultiThreadIoEventLoopGroup(
-                Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
-                TcpRuntime.ioHandlers());
+        this.netty = NettyLoops.create(Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
+                new DefaultThreadFactory("network"));
         this.loop = loops.loop("server-" + config.name(), ending::failed);
         this.watchLoop = loops.loop("watch-" + config.name(), ending::failed);
         this.tls = new MemberTls(config, loops.background());

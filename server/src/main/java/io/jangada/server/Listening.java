@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import io.jangada.network.tcp.NettyLoops;
 import io.jangada.server.config.ServerUrl;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
@@ -46,11 +46,11 @@ record Listening(SocketAddress address, Class<? extends ServerChannel> channel,
     static Listening at(ServerUrl url) {
         return switch (url.place()) {
             case ServerUrl.Place.Tcp(var hostPort) -> new Listening(ClientPorts.address(hostPort),
-                    Epoll.isAvailable()
+                    NettyLoops.usesEpoll()
                             ? EpollServerSocketChannel.class
                             : NioServerSocketChannel.class,
                     List.of());
-            case ServerUrl.Place.Socket(Path file) -> Epoll.isAvailable()
+            case ServerUrl.Place.Socket(Path file) -> NettyLoops.usesEpoll()
                     ? new Listening(new DomainSocketAddress(file.toString()),
                             EpollServerDomainSocketChannel.class, List.of(file))
                     : new Listening(UnixDomainSocketAddress.of(file),

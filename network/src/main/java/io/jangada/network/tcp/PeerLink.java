@@ -435,7 +435,7 @@ final class PeerLink {
             switch (kind) {
                 case PONG -> {
                     if (pinged) {
-                        counters.pings.count(loop.ticker().nanoTime() - pingedNanos);
+                        counters.pings.count(System.nanoTime() - pingedNanos);
                     }
                     pinged = false;
                 }
@@ -458,7 +458,7 @@ final class PeerLink {
             }
             if (!pinged) {
                 self.send(FrameKind.PING, 0, NO_BODY.duplicate());
-                pingedNanos = loop.ticker().nanoTime();
+                pingedNanos = System.nanoTime();
             }
             pinged = true;
             drained = false;

@@ -5,14 +5,11 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -38,13 +35,7 @@ record SocketTypes(boolean isEpoll) {
             1 << 20);
 
     static SocketTypes of(EventLoopGroup loops) {
-        if (loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class)) {
-            return new SocketTypes(true);
-        }
-        if (loops instanceof IoEventLoopGroup io && io.isIoType(NioIoHandler.class)) {
-            return new SocketTypes(false);
-        }
-        throw new IllegalArgumentException("event loops are neither epoll nor NIO: " + loops);
+        return new SocketTypes(NettyLoops.isEpoll(loops));
     }
 
     /** The address of a Unix domain socket. */

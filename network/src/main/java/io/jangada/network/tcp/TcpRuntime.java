@@ -3,8 +3,6 @@ package io.jangada.network.tcp;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -29,9 +27,12 @@ public record TcpRuntime(EventLoopGroup loops, Executor blocking, RandomGenerato
 
     private static final int SHUTDOWN_SECONDS = 5;
 
-    /** The I/O handlers for event loops: epoll if available, otherwise NIO. Any thread. */
+    /**
+     * The I/O handlers for event loops: epoll if available, otherwise NIO. Needs Netty 4.2;
+     * {@link NettyLoops#create} works with 4.1 too. Any thread.
+     */
     public static IoHandlerFactory ioHandlers() {
-        return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return NettyLoops.usesEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
     /**
@@ -39,8 +40,7 @@ public record TcpRuntime(EventLoopGroup loops, Executor blocking, RandomGenerato
      * blocking work.
      */
     public static TcpRuntime standalone() {
-        var loops = new MultiThreadIoEventLoopGroup(1,
-                new DefaultThreadFactory("network", true), ioHandlers());
+        var loops = NettyLoops.create(1, new DefaultThreadFactory("network", true));
         var blocking = Executors.newCachedThreadPool(
                 Thread.ofPlatform().daemon().name("network-blocking-", 0).factory());
         return new TcpRuntime(loops, blocking, new SplittableRandom(), InstantSource.system());
