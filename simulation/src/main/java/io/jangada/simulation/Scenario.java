@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupLimits;
+import io.jangada.raftnode.SnapshotSender;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -41,7 +42,31 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
      */
     public record Options(int electionTicks, long snapshotCount, long catchUpEntries,
             boolean preVote, boolean leaseReads, long segmentBytes, int appendBytesMax,
-            Duration pause, int keys) {}
+            Duration pause, int keys) {
+
+        /**
+         * Options with a sender of snapshots, which has no effect.
+         *
+         * @deprecated the leader sends all snapshots
+         */
+        @Deprecated
+        public Options(int electionTicks, long snapshotCount, long catchUpEntries, boolean preVote,
+                boolean leaseReads, long segmentBytes, int appendBytesMax,
+                SnapshotSender snapshotSender, Duration pause, int keys) {
+            this(electionTicks, snapshotCount, catchUpEntries, preVote, leaseReads, segmentBytes,
+                    appendBytesMax, pause, keys);
+        }
+
+        /**
+         * Always the leader.
+         *
+         * @deprecated the leader sends all snapshots
+         */
+        @Deprecated
+        public SnapshotSender snapshotSender() {
+            return SnapshotSender.LEADER;
+        }
+    }
 
     /**
      * Copies sizes and faults, in the order of their declaration.

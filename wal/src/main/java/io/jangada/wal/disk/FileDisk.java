@@ -112,12 +112,14 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) throws IOException {
+    public boolean exists(Path path) {
         try {
             Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return true;
         } catch (NoSuchFileException none) {
             return false;
+        } catch (IOException e) {
+            throw Undeclared.thrown(e);
         }
     }
 

@@ -304,8 +304,12 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void createDirectories(Path directory) throws IOException {
-        change(DiskCall.CREATE_DIRECTORIES, directory, () -> {});
+    public void createDirectories(Path directory) {
+        try {
+            change(DiskCall.CREATE_DIRECTORIES, directory, () -> {});
+        } catch (IOException e) {
+            throw Undeclared.thrown(e);
+        }
     }
 
     @Override
