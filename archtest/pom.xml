@@ -10,6 +10,9 @@
   <artifactId>jangada-archtest</artifactId>
   <name>Jangada archtest</name>
   <description>The laws of the house as tests</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>
@@ -24,6 +27,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- TLC, which checks docs/spec. -->

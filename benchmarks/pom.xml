@@ -11,6 +11,7 @@
   <name>Jangada benchmarks</name>
   <description>JMH benchmarks, the load generator, and the library beside other ones</description>
   <properties>
+    <release.skip>true</release.skip>
     <ratis.version>3.3.0</ratis.version>
   </properties>
   <dependencies>

@@ -10,6 +10,9 @@
   <artifactId>jangada-cli</artifactId>
   <name>Jangada cli</name>
   <description>The jangada program</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

@@ -10,6 +10,9 @@
   <artifactId>jangada-conformance</artifactId>
   <name>Jangada conformance</name>
   <description>Replays recorded traces of a Raft core</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

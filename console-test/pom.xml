@@ -10,6 +10,9 @@
   <artifactId>jangada-console-test</artifactId>
   <name>Jangada console test</name>
   <description>The web console in a browser</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

@@ -10,6 +10,9 @@
   <artifactId>jangada-etcd-api</artifactId>
   <name>Jangada etcd-api</name>
   <description>The etcd v3 API: generated messages and stubs</description>
+  <properties>
+    <protobuf.version>${protobuf.oldest}</protobuf.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -10,6 +10,9 @@
   <artifactId>jangada-mvcc</artifactId>
   <name>Jangada mvcc</name>
   <description>Revisions, ranges, transactions, watches, leases; knows no Raft</description>
+  <properties>
+    <protobuf.version>${protobuf.oldest}</protobuf.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

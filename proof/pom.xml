@@ -10,6 +10,9 @@
   <artifactId>jangada-proof</artifactId>
   <name>Jangada proof</name>
   <description>The jangada-proof program, which tests clusters</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

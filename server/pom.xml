@@ -10,6 +10,9 @@
   <artifactId>jangada-server</artifactId>
   <name>Jangada server</name>
   <description>etcd semantics on RaftNode and the MVCC store</description>
+  <properties>
+    <protobuf.version>${protobuf.oldest}</protobuf.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>
@@ -30,6 +33,29 @@
     <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-etcd-api</artifactId>
+    </dependency>
+    <!-- Maven takes the nearest version of each jar, and gRPC's jars fit only each other: so all are equally near. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -69,6 +95,16 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>j2objc-annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -10,6 +10,9 @@
   <artifactId>jangada-simulation</artifactId>
   <name>Jangada simulation</name>
   <description>A cluster in one thread against a hostile world: seed in, verdict out</description>
+  <properties>
+    <release.skip>true</release.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

@@ -9,8 +9,12 @@
   </parent>
   <artifactId>jangada-testkit</artifactId>
   <name>Jangada testkit</name>
-  <description>Clusters for tests: of the server in this process, of a state machine in virtual time</description>
+  <description>Clusters for tests: of the server in this process, and those of jangada-testkit-raft</description>
   <dependencies>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-testkit-raft</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-server</artifactId>

@@ -2,7 +2,7 @@
 /** Checks recorded histories of a store that numbers its writes, such as etcd. */
 module io.jangada.checker {
     // Annotations for compilers and readers; they have no effect at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
     // Only io.jangada.checker.json uses it. No public type refers to it.
     requires com.google.gson;
 

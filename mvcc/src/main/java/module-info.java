@@ -2,7 +2,7 @@
 /** The MVCC store: etcd's revisions on top of a backend, which may be in memory. */
 module io.jangada.mvcc {
     // Annotations for compilers and readers; they have no effect at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
     // Keys and values are ByteStrings of this library. It is no module, so the name comes from its
     // manifest.
     requires transitive com.google.protobuf;

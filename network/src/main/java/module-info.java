@@ -5,7 +5,7 @@
  */
 module io.jangada.network {
     // Annotations for compilers and readers; they have no effect at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
     requires transitive io.jangada.raft;
     // The signatures of tcp and tls have Netty's event loops and TLS contexts.
     requires transitive io.netty.handler;
@@ -13,12 +13,13 @@ module io.jangada.network {
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.common;
-    requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
     requires java.naming;
-    requires org.bouncycastle.pkix;
-    requires org.bouncycastle.provider;
     requires org.jctools.core;
+    // Optional: NIO stands in for epoll, and only an authority's name constraints need BouncyCastle.
+    requires static io.netty.transport.classes.epoll;
+    requires static org.bouncycastle.pkix;
+    requires static org.bouncycastle.provider;
 
     exports io.jangada.network;
     exports io.jangada.network.tcp;

@@ -6,7 +6,7 @@
 @SuppressWarnings("module") // raftnode is compiled later
 module io.jangada.raft {
     // Annotations for compilers and readers; nothing looks at them at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
 
     exports io.jangada.raft;
     exports io.jangada.raft.model;

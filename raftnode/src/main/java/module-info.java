@@ -2,7 +2,7 @@
 /** The library for embedding: hosts, groups, and the state machines they replicate. */
 module io.jangada.raftnode {
     // Annotations for compilers and readers; nothing looks at them at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
     requires transitive io.jangada.network;
     requires transitive io.jangada.raft;
     requires transitive io.jangada.wal;

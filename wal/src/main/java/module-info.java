@@ -2,7 +2,7 @@
 /** The durable log and snapshot files, on top of a small disk interface, which may be in memory. */
 module io.jangada.wal {
     // Annotations for compilers and readers; they have no effect at run time.
-    requires static transitive org.jspecify;
+    requires static org.jspecify;
     requires transitive io.jangada.raft;
 
     exports io.jangada.wal;

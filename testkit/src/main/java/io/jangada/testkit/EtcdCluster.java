@@ -141,6 +141,15 @@ public final class EtcdCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts a cluster of {@code members} members, as {@link Builder#start} does.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 7
+     */
+    public static EtcdCluster of(int members) throws IOException, StartException {
+        return builder().members(members).start();
+    }
+
     /** Returns a builder. */
     public static Builder builder() {
         return new Builder();

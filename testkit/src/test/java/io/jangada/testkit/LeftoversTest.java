@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many clusters start and stop in one JVM, and nothing of them stays. */
 class LeftoversTest {
-    private static final int CLUSTERS = 24;
+    private static final int CLUSTERS = Integer.getInteger("jangada.clusters", 24);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     /** What classes open that are loaded meanwhile. */
     private static final int FILES_MORE = 10;
@@ -83,15 +83,17 @@ class LeftoversTest {
         }
     }
 
+    /** Twice in a row: a look misses a thread that an ending thread starts at that moment. */
     private static void await(BooleanSupplier reached) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!reached.getAsBoolean() && System.nanoTime() - endNanos < 0) {
+        while (!(reached.getAsBoolean() && reached.getAsBoolean())
+                && System.nanoTime() - endNanos < 0) {
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 
     private static void startAndStop(int members) throws Exception {
-        try (EtcdCluster cluster = EtcdCluster.builder().members(members).start()) {
+        try (EtcdCluster cluster = EtcdCluster.of(members)) {
             assertThat(cluster.leader().isRunning()).isTrue();
         }
     }
