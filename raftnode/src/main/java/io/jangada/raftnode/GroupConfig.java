@@ -7,7 +7,7 @@ import io.jangada.network.HostPort;
 import io.jangada.raft.RaftConfig;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.recovery.SkippedEntries;
+import io.jangada.raftnode.gossip.SkippedEntries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

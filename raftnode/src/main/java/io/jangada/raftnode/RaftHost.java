@@ -18,6 +18,8 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.apply.RefusalNote;
+import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.gossip.RemovalNote;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
@@ -28,10 +30,9 @@ import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.QuestionNote;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.messages.UnknownGroups;
-import io.jangada.raftnode.recovery.Introductions;
 import io.jangada.raftnode.recovery.MemberFile;
-import io.jangada.raftnode.recovery.RecordedLosses;
-import io.jangada.raftnode.recovery.RemovalNote;
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.wal.SlotFile;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.WalIdentity;
@@ -89,8 +90,7 @@ public final class RaftHost implements AutoCloseable {
     private final HostParts parts;
     private final EventLoop walLoop;
     private final HostNetwork transport;
-    private final MemberFile identity;
-    private final RecordedLosses losses;
+    private final SlotFile record;
     private final Introductions introductions;
     private final Questions questions;
     private final boolean logIsLost;
@@ -119,13 +119,15 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private RaftHost(RaftHostBuilder from, HostNetwork transport, EventLoop nodeLoop,
-            EventLoop walLoop, WalRecovery recovery, SnapshotStore snapshots,
-            MemberFile identity) {
+            EventLoop walLoop, WalRecovery recovery, SnapshotStore snapshots, SlotFile record)
+            throws IOException {
         clusterId = from.clusterId();
         this.transport = transport;
         unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
         this.walLoop = walLoop;
-        losses = new RecordedLosses(identity, nodeLoop, walLoop, from.random(), this::fail);
+        this.record = record;
+        MemberFile member = new MemberFile(record, new WalIdentity(clusterId, from.memberId()),
+                from.random().nextLong(), walLoop, nodeLoop, this::fail);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
                 from.tracing());
         parts = new HostParts(from.memberId(), nodeLoop,
@@ -135,15 +137,13 @@ public final class RaftHost implements AutoCloseable {
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
                 from.loops(), new FileWork(from.loops().background()), instruments, from.random(),
-                losses,
+                member,
                 new SlabPool(SLAB_BYTES_MAX), this::logBytesMax);
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
-                identity.record().run().nonce());
-        this.identity = identity;
+                member.saved().run().nonce());
         recordBytesMax = from.wal().recordBytesMax();
-        logIsLost = recovery.isNew() && identity.record().number() > 1;
-        introductions = new Introductions(parts, identity, from.version(), losses, walLoop,
-                () -> groups.values().stream().map(RaftNode::votingGroup).toList(), this::fail);
+        logIsLost = recovery.isNew() && member.saved().run().number() > 1;
+        introductions = new Introductions(parts, member, from.version(), this::fail);
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
@@ -152,22 +152,24 @@ public final class RaftHost implements AutoCloseable {
         WalRecovery recovery = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
                 from.loops().background()).open(from.damagedLog(), peersDirectory(from));
         HostNetwork transport = null;
-        MemberFile record = null;
-        RaftHost host = null;
+        SlotFile record = null;
+        List<EventLoop> loops = List.of();
         boolean opened = false;
         try {
             SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
                     identity, SNAPSHOTS_RETAINED);
-            record = MemberFile.open(from.disk(), from.walDirectory(), from.clusterId(),
-                    from.memberId(), from.random().nextLong());
+            record = SlotFile.open(from.disk(), from.walDirectory().resolve("member"),
+                    MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
             transport = HostNetwork.of(from);
             String id = Long.toHexString(from.memberId());
             AtomicReference<RaftHost> made = new AtomicReference<>();
             EventLoop nodeLoop = from.loops().loop("raft-node-" + id,
                     cause -> made.get().fail(cause));
             EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
-            host = new RaftHost(from, transport, nodeLoop, walLoop, recovery, snapshots,
+            loops = List.of(walLoop, nodeLoop);
+            RaftHost host = new RaftHost(from, transport, nodeLoop, walLoop, recovery, snapshots,
                     record);
+            loops = host.loops();
             made.set(host);
             for (WalRecovery.Group group : recovery.groups()) {
                 host.found.put(group.group(), group);
@@ -181,12 +183,10 @@ public final class RaftHost implements AutoCloseable {
             return host;
         } finally {
             if (!opened) {
-                if (host != null) {
-                    host.endLoops();
-                }
+                loops.forEach(EventLoop::close);
                 closeAndLog("log", recovery.wal());
                 if (record != null) {
-                    closeAndLog("member's record", record::close);
+                    closeAndLog("member's record", record);
                 }
                 if (transport != null) {
                     closeAndLog("network", transport::close);
@@ -234,7 +234,6 @@ public final class RaftHost implements AutoCloseable {
                 Optional.ofNullable(found.remove(config.group())),
                 (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
                 introductions);
-        introductions.groupStarting(node.votingGroup());
         groups.put(config.group(), node);
         if (closing.get()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();
@@ -284,9 +283,9 @@ public final class RaftHost implements AutoCloseable {
     private void lookForLoss(GroupConfig config) throws IOException {
         boolean isDiscarded = discarded.remove(config.group());
         if (logIsLost || isDiscarded) {
-            losses.add(config.group());
+            parts.losses().add(config.group());
         }
-        boolean isGone = losses.has(config.group())
+        boolean isGone = parts.losses().has(config.group())
                 && (isDiscarded || !found.containsKey(config.group()));
         if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
             walLoop.executeAndWait(() -> {}); // Behind which the loss is durable.
@@ -341,7 +340,7 @@ public final class RaftHost implements AutoCloseable {
         if (node == null) {
             throw new IllegalArgumentException("group " + group + " is not started");
         }
-        return introductions.lowestVersion(node.votingGroup());
+        return introductions.lowestVersion(node.votingGroup().parts());
     }
 
     /**
@@ -422,7 +421,7 @@ public final class RaftHost implements AutoCloseable {
                 .whenComplete((ignored, failure) -> walLoop.execute(() -> {
                     isClosingFiles = true;
                     closeAndLog("log", parts.writer()::close);
-                    closeAndLog("member's record", identity::close);
+                    closeAndLog("member's record", record);
                     parts.loops().background().execute(() -> {
                         closeAndLog("network", transport::close);
                         parts.applyLoop().execute(() -> { // Behind the last call of a state machine.
@@ -506,7 +505,7 @@ public final class RaftHost implements AutoCloseable {
 
         @Override
         public void connected(long peer) {
-            introductions.connected(peer);
+            introductions.introduce(peer);
         }
 
         @Override
@@ -523,7 +522,7 @@ public final class RaftHost implements AutoCloseable {
             /* It speaks for the groups that it is in; the only one here may have changed its members since. */
             groups.values().stream().filter(
                     node -> begun.size() + discarded.size() == 1
-                            || node.votingGroup().members().contains(peer))
+                            || node.votingGroup().parts().members().contains(peer))
                     .forEach(node -> node.removedBy(peer));
         }
 

@@ -24,6 +24,9 @@ import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
 import io.jangada.raftnode.apply.Proposer;
+import io.jangada.raftnode.gossip.GossipGroup;
+import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.SlowDisk;
@@ -43,10 +46,8 @@ import io.jangada.raftnode.messages.Inbox;
 import io.jangada.raftnode.messages.Outbox;
 import io.jangada.raftnode.reads.LocalReads;
 import io.jangada.raftnode.reads.ReadRounds;
-import io.jangada.raftnode.recovery.Confirmations;
-import io.jangada.raftnode.recovery.Introductions;
+import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Rejoin;
-import io.jangada.raftnode.recovery.SkippedEntries;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.SessionClock;
@@ -96,6 +97,7 @@ public final class RaftNode<R> {
     private final FullDisks fullDisks;
     private final FirstElection firstElection;
     private final VotingGroup votingGroup;
+    private final GossipGroup gossipGroup;
     private final SlowDisk slowDisk;
     private final Membership membership;
     private final Proposer<R> proposer;
@@ -134,19 +136,19 @@ public final class RaftNode<R> {
         core.step(new LocalEvent.Abstain(true));
         clock = new GroupClock(host.loops().clock());
         node = new Node(core, front, NodeLimits.DEFAULT, clock, new Output());
-        EntryId atStart = new EntryId(
-                recovered.storage().initialState().hardState().term(),
-                recovered.storage().lastIndex());
+        VotingRight.Start start = new VotingRight.Start(config, host.memberId(),
+                new EntryId(recovered.storage().initialState().hardState().term(),
+                        recovered.storage().lastIndex()),
+                recovered.lastChange(), host.random().nextLong());
         SkippedEntries skipped = new SkippedEntries(config.skippedEntries(), applied.index());
         votingGroup = new VotingGroup(parts,
-                new VotingRight(config, host.memberId(), atStart, standing,
-                        node::step, host.losses(), recovered.lastChange()),
-                new Confirmations(standing),
-                new Rejoin(parts, node, this::changeMembership),
-                this::wasRemoved, skipped);
-        versions = new KnownVersions(() -> introductions.lowestVersion(votingGroup));
+                new VotingRight(start, standing, node::step, host.losses(), introductions::doubts),
+                new Acknowledgements(config.group(), standing),
+                new Rejoin(parts, node, this::changeMembership));
+        gossipGroup = new GossipGroup(votingGroup, this::wasRemoved, skipped);
+        versions = new KnownVersions(() -> introductions.lowestVersion(parts));
         sessionClock = new SessionClock(config.group(), host.memberId(),
-                limit -> introductions.isClockAhead(votingGroup, limit),
+                limit -> introductions.isClockAhead(parts, limit),
                 machine instanceof SessionStateMachine<?> sessions
                         ? sessions.idleMax()
                         : Duration.ZERO);
@@ -159,7 +161,7 @@ public final class RaftNode<R> {
         inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, applier, stopped::get);
         LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
-        fullDisks = new FullDisks(votingGroup, handOver, node::step, isFull,
+        fullDisks = new FullDisks(parts, handOver, node::step, isFull,
                 introductions::roomChanged);
         log = new GroupLog(parts, node, applier, fullDisks);
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
@@ -197,6 +199,7 @@ public final class RaftNode<R> {
                 config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
                 recovered.storage().lastIndex());
         started.parts.nodeLoop().execute(started::begin);
+        introductions.groupStarting(started.gossipGroup);
         return started;
     }
 
@@ -380,7 +383,7 @@ public final class RaftNode<R> {
 
     private void begin() {
         parts.standing().add(parts.host().instruments().observer(parts.config().group()));
-        votingGroup.votingRight().begin();
+        votingGroup.votingRight().look();
         ticker.start();
         node.start();
         lookForFirstElection(0);

@@ -10,8 +10,12 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.recovery.HostNote;
+import io.jangada.raftnode.gossip.Conduct;
+import io.jangada.raftnode.gossip.HostNote;
+import io.jangada.raftnode.host.Groups;
+import io.jangada.raftnode.recovery.Answer;
 import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.recovery.Report;
 import io.jangada.raftnode.recovery.Run;
 import io.jangada.raftnode.recovery.VotingRight;
 import java.time.Duration;
@@ -73,27 +77,62 @@ class IntroductionsTest {
         cluster.loops.runFor(span);
     }
 
-    private HostNote.Answer ask(Run self, Run echo) {
+    private static Bytes introduction(Run self, Run follows, Groups asks,
+            Map<Long, EntryId> durable) {
+        return new HostNote.Introduction(
+                new Report(self, follows, Run.NONE, asks, durable, Map.of()),
+                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of())).encode();
+    }
+
+    private static Bytes reply(Run known, boolean isAlive, long group) {
+        return new HostNote.Reply(new Answer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
+                Set.of(), Map.of())).encode();
+    }
+
+    private Answer ask(Run self, Run follows) {
         listener.notes.clear();
-        two.sendNote(1, new HostNote.Introduction(self, echo, HostNote.Groups.about(Set.of(1L)),
-                Map.of(), Map.of(), List.of()).encode());
+        two.sendNote(1, introduction(self, follows, Groups.of(Set.of(1L)), Map.of()));
         run(Duration.ofMillis(50));
-        return listener.notes.stream().filter(HostNote.Answer.class::isInstance)
-                .map(HostNote.Answer.class::cast).findFirst().orElseThrow();
+        return listener.notes.stream().filter(HostNote.Reply.class::isInstance)
+                .map(note -> ((HostNote.Reply) note).answer()).findFirst().orElseThrow();
     }
 
     private void answer(Run known, boolean isAlive) {
-        two.sendNote(1,
-                new HostNote.Answer(known, isAlive, Map.of(1L, EntryId.ZERO), Map.of(),
-                        Set.of()).encode());
+        two.sendNote(1, reply(known, isAlive, 1));
         run(Duration.ofMillis(500));
+    }
+
+    private Report lastReport() {
+        return ((HostNote.Introduction) listener.notes.getLast()).report();
+    }
+
+    /** Else a copy from the earlier run could come back unnoticed, although this run has voted. */
+    @Test
+    void anAnswerCountsOnceThePeerHasRecordedThePresentRun() throws Exception {
+        Run earlier = lastReport().run();
+        cluster.crash(1);
+        cluster.start(1, GroupStart.NEW);
+        run(Duration.ofMillis(500));
+        answer(earlier, false);
+        assertThat(cluster.node(1).status().votes()).isFalse();
+        assertThat(lastReport().follows()).isEqualTo(earlier);
+        answer(lastReport().run(), false);
+        assertThat(cluster.node(1).status().votes()).isTrue();
+    }
+
+    @Test
+    void ofTwoRunsThatFollowTheSameOneTheFirstIsAccepted() {
+        ask(FIRST, Run.NONE);
+        Run one = new Run(6, 61);
+        two.sendNote(1, introduction(one, FIRST, Groups.NONE, Map.of()));
+        assertThat(ask(new Run(6, 62), FIRST).known()).isEqualTo(one);
     }
 
     @Test
     void itAsksUntilItIsAnswered() {
         assertThat(listener.notes).isNotEmpty().allSatisfy(note -> assertThat(note)
                 .isInstanceOfSatisfying(HostNote.Introduction.class,
-                        introduction -> assertThat(introduction.asks().groups())
+                        introduction -> assertThat(introduction.report().asks().named())
                                 .containsExactly(1L)));
         answer(Run.NONE, false);
         listener.notes.clear();
@@ -101,8 +140,8 @@ class IntroductionsTest {
         assertThat(listener.notes).isNotEmpty().hasSizeLessThan(4)
                 .allSatisfy(note -> assertThat(note)
                         .isInstanceOfSatisfying(HostNote.Introduction.class,
-                                introduction -> assertThat(introduction.asks())
-                                        .isEqualTo(HostNote.Groups.NONE)));
+                                introduction -> assertThat(introduction.report().asks())
+                                        .isEqualTo(Groups.NONE)));
     }
 
     /** Found by the simulator's seed 325: what a member confirms counts when it may vote, and no sooner. */
@@ -118,19 +157,18 @@ class IntroductionsTest {
             }));
             peers[i].start(heard[i]);
         }
-        Bytes nothing = new HostNote.Answer(Run.NONE, false, Map.of(1L, EntryId.ZERO),
-                Map.of(), Set.of()).encode();
+        Bytes nothing = reply(Run.NONE, false, 1);
         five.loops.runFor(Duration.ofMillis(500));
         peers[0].sendNote(1, nothing);
         five.loops.runFor(Duration.ofSeconds(2));
         assertThat(heard[0].notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
-                note -> assertThat(note.isSettled(1)).isFalse());
+                note -> assertThat(note.report().votes(1)).isFalse());
 
         peers[1].sendNote(1, nothing);
         five.loops.runFor(PATIENCE);
         for (Listener one : heard) {
             assertThat(one.notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
-                    note -> assertThat(note.isSettled(1)).isTrue());
+                    note -> assertThat(note.report().votes(1)).isTrue());
         }
     }
 
@@ -143,33 +181,30 @@ class IntroductionsTest {
         run(Duration.ofMillis(500));
         assertThat(listener.notes).hasSizeGreaterThan(4).allSatisfy(note -> assertThat(note)
                 .isInstanceOfSatisfying(HostNote.Introduction.class, introduction -> {
-                    assertThat(introduction.asks().groups()).containsExactly(2L);
-                    assertThat(introduction.isSettled(1)).isTrue();
-                    assertThat(introduction.isSettled(2)).isFalse();
+                    assertThat(introduction.report().asks().named()).containsExactly(2L);
+                    assertThat(introduction.report().votes(1)).isTrue();
+                    assertThat(introduction.report().votes(2)).isFalse();
                 }));
         answer(Run.NONE, false); // About group 1 only.
         listener.notes.clear();
         run(Duration.ofMillis(500));
         assertThat(listener.notes).hasSizeGreaterThan(4);
-        two.sendNote(1, new HostNote.Answer(Run.NONE, false, Map.of(2L, EntryId.ZERO),
-                Map.of(), Set.of()).encode());
+        two.sendNote(1, reply(Run.NONE, false, 2));
         run(PATIENCE);
         assertThat(listener.notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
-                introduction -> assertThat(introduction.isSettled(2)).isTrue());
+                introduction -> assertThat(introduction.report().votes(2)).isTrue());
     }
 
     @Test
     void anAnswerIsAboutWhatWasAskedFor() {
-        assertThat(ask(FIRST, Run.NONE).claims()).containsOnlyKeys(1L);
+        assertThat(ask(FIRST, Run.NONE).promises()).containsOnlyKeys(1L);
     }
 
     @Test
     void aRunThatFollowsOnTheKnownOneTakesItsPlace() {
-        assertThat(ask(FIRST, Run.NONE).known()).isEqualTo(Run.NONE);
         assertThat(ask(FIRST, Run.NONE).known()).isEqualTo(FIRST);
         Run next = new Run(6, 61);
         assertThat(ask(next, Run.NONE).known()).isEqualTo(FIRST);
-        assertThat(ask(next, FIRST).known()).isEqualTo(FIRST);
         assertThat(ask(next, FIRST).known()).isEqualTo(next);
     }
 
@@ -177,19 +212,18 @@ class IntroductionsTest {
     @Test
     void whatWasWrittenDownOfAPeersLogsStaysWhileThePeerAsks() throws Exception {
         EntryId said = new EntryId(3, 50);
-        introduce(FIRST, HostNote.Groups.NONE, said);
+        introduce(FIRST, Groups.NONE, said);
         run(Duration.ofSeconds(11));
-        introduce(new Run(6, 61), HostNote.Groups.about(Set.of(1L)), new EntryId(3, 10));
+        introduce(new Run(6, 61), Groups.of(Set.of(1L)), new EntryId(3, 10));
         run(Duration.ofSeconds(11));
         cluster.crash(1);
         cluster.start(1, GroupStart.NEW);
         run(Duration.ofMillis(500));
-        assertThat(ask(new Run(7, 71), FIRST).claims()).containsEntry(1L, said);
+        assertThat(ask(new Run(7, 71), FIRST).promises()).containsEntry(1L, said);
     }
 
-    private void introduce(Run self, HostNote.Groups asks, EntryId durable) {
-        two.sendNote(1, new HostNote.Introduction(self, FIRST, asks, Map.of(1L, durable), Map.of(),
-                List.of()).encode());
+    private void introduce(Run self, Groups asks, EntryId durable) {
+        two.sendNote(1, introduction(self, FIRST, asks, Map.of(1L, durable)));
         run(Duration.ofMillis(50));
     }
 
@@ -203,8 +237,7 @@ class IntroductionsTest {
             }));
             peer.start(heard);
             to.loops.runFor(Duration.ofMillis(1));
-            peer.sendNote(member, new HostNote.Introduction(FIRST, Run.NONE,
-                    HostNote.Groups.NONE, Map.of(), Map.of(), List.of()).encode());
+            peer.sendNote(member, introduction(FIRST, Run.NONE, Groups.NONE, Map.of()));
             to.loops.runFor(Duration.ofMillis(1));
             if (id < first + count - 1) {
                 peer.close();
@@ -215,7 +248,7 @@ class IntroductionsTest {
     }
 
     private static Run known(Listener peer) {
-        return ((HostNote.Introduction) peer.notes.getLast()).known();
+        return ((HostNote.Introduction) peer.notes.getLast()).report().known();
     }
 
     @Test
@@ -246,11 +279,11 @@ class IntroductionsTest {
     @Test
     void aCopyIsToldAsLongAsTheOriginalIsHeard() {
         ask(FIRST, Run.NONE);
-        HostNote.Answer atOnce = ask(COPY, Run.NONE);
+        Answer atOnce = ask(COPY, Run.NONE);
         assertThat(atOnce.known()).isEqualTo(FIRST);
         assertThat(atOnce.isAlive()).isTrue();
         run(Duration.ofSeconds(4));
-        HostNote.Answer later = ask(COPY, Run.NONE);
+        Answer later = ask(COPY, Run.NONE);
         assertThat(later.known()).isEqualTo(FIRST);
         assertThat(later.isAlive()).isFalse();
     }
@@ -275,6 +308,6 @@ class IntroductionsTest {
         run(Duration.ofSeconds(2));
         assertThat(listener.notes).isNotEmpty().last()
                 .isInstanceOfSatisfying(HostNote.Introduction.class,
-                        introduction -> assertThat(introduction.losses()).containsKey(1L));
+                        introduction -> assertThat(introduction.report().losses()).containsKey(1L));
     }
 }

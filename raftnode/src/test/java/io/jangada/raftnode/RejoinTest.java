@@ -34,6 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -490,6 +492,46 @@ class RejoinTest {
         cluster.await(() -> second.votingGroup().votingRight().votes(), "votes again");
     }
 
+    /** More than a record or a report names. The member crashes in the middle of their recovery. */
+    @Test
+    @Tag("thorough")
+    void aWipedHostRecoversAnyNumberOfGroups() throws IOException {
+        Cluster cluster = Cluster.of(3);
+        List<RaftNode<Integer>> nodes = List.of();
+        for (long id = 1; id <= 3; id++) {
+            nodes = startMany(cluster, id);
+        }
+        awaitAll(cluster, nodes, status -> status.leader() != 0 && status.votes());
+        cluster.crash(3);
+        nodes.forEach(node -> cluster.result(node.stop()));
+        startOn(cluster, 3, new MemoryDisk());
+        List<RaftNode<Integer>> wiped = startMany(cluster, 3);
+        cluster.await(() -> wiped.getFirst().status().votes(), "the first groups recover");
+        assertThat(wiped.getLast().status().votes()).isFalse();
+        cluster.crash(3);
+        wiped.forEach(node -> cluster.result(node.stop()));
+
+        cluster.start(3, GroupStart.NEW);
+        List<RaftNode<Integer>> again = startMany(cluster, 3);
+        cluster.await(() -> again.getLast().status().confState().learners().contains(3L),
+                "the last group has not forgotten its loss");
+        awaitAll(cluster, again,
+                status -> status.votes() && status.confState().voters().contains(3L));
+    }
+
+    private static List<RaftNode<Integer>> startMany(Cluster cluster, long id) throws IOException {
+        List<RaftNode<Integer>> nodes = new ArrayList<>();
+        for (long group = 2; group <= 600; group++) {
+            nodes.add(cluster.startGroup(id, group, GroupStart.NEW).node());
+        }
+        return nodes;
+    }
+
+    private static void awaitAll(Cluster cluster, List<RaftNode<Integer>> nodes,
+            Predicate<RaftStatus> reached) {
+        nodes.forEach(node -> cluster.await(() -> reached.test(node.status()), "all groups"));
+    }
+
     /** Found by the simulator's seed 730004. */
     @Test
     void whoHearsOfALossAgainThatWasMadeGoodHasNotLostAnything() throws IOException {
@@ -874,7 +916,7 @@ class RejoinTest {
 
         RaftStatus alone = cluster.node(leader).status();
         assertThat(alone.last().index()).isGreaterThan(alone.commit());
-        assertThat(cluster.node(leader).votingGroup().durable())
+        assertThat(cluster.node(leader).votingGroup().parts().durable())
                 .isEqualTo(new EntryId(alone.term(), alone.commit()));
     }
 }

@@ -82,6 +82,11 @@ public final class SlotFile implements Closeable {
         }
     }
 
+    /** Where the file is. */
+    public Path path() {
+        return path;
+    }
+
     /** The content that was written last; empty if there is none, or no slot is intact. */
     public Optional<Bytes> content() {
         return content;

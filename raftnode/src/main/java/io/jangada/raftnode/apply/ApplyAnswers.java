@@ -62,7 +62,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
                         parts.standing().confState(id.index(), result);
-                        votingGroup.votingRight().membershipChanged();
+                        votingGroup.votingRight().look();
                         parts.applyLoop().execute(() -> inForce.inForce(result));
                     } else {
                         parts.failed().accept(failure);

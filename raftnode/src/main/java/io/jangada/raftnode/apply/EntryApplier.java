@@ -18,7 +18,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.recovery.SkippedEntries;
+import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotFile;
 import java.io.IOException;

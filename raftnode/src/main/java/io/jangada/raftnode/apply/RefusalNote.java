@@ -2,7 +2,7 @@
 package io.jangada.raftnode.apply;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.recovery.HostNote;
+import io.jangada.raftnode.gossip.HostNote;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.jangada.raft.RaftConfig;
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raftnode.GroupConfig;
@@ -13,6 +14,7 @@ import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.trace.Timeline;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -42,6 +44,24 @@ public record GroupParts(GroupConfig config, HostParts host, MemoryStorage stora
 
     public long memberId() {
         return host.memberId();
+    }
+
+    /** The members that this one knows, perhaps itself included; any thread. The caller may change the set. */
+    public Set<Long> members() {
+        Set<Long> members = GroupPeers.ids(standing.confState());
+        if (members.isEmpty()) {
+            config.members().forEach(one -> members.add(one.id()));
+        }
+        return members;
+    }
+
+    /**
+     * The term and the commit index that are durable here. The log may be longer, and become shorter again: the leader of this term may
+     * replace entries of an earlier one. Node loop.
+     */
+    public EntryId durable() {
+        HardState hardState = storage.initialState().hardState();
+        return new EntryId(hardState.term(), Math.min(hardState.commit(), storage.lastIndex()));
     }
 
     /** The greatest size of the applied log entries in memory; any thread. */

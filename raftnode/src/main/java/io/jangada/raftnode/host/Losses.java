@@ -6,15 +6,12 @@ public interface Losses {
     /** Whether this member has lost data of the group. */
     boolean has(long group);
 
-    /** Whether {@code token} identifies the current loss in the group. */
-    boolean isLoss(long group, long token);
+    /** Whether the loss is the whole directory's: then a group that starts later has lost data, too. */
+    boolean isOfAllGroups();
 
-    /** Records a loss of data in the group. */
+    /** Records a loss of data in the group, ahead of all later writes to the log. */
     void add(long group);
 
-    /**
-     * Records that the group has recovered; {@code then} runs on the node loop once that is
-     * durable.
-     */
-    void recovered(long group, Runnable then);
+    /** Deletes the record of the loss; {@code then} runs on the node loop once that is durable. */
+    void remove(long group, Runnable then);
 }

@@ -4,10 +4,10 @@ package io.jangada.raftnode.log;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.gossip.HostNote;
+import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.membership.Standing;
-import io.jangada.raftnode.recovery.HostNote;
-import io.jangada.raftnode.recovery.VotingGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the node loop.
  */
 public final class FullDisks {
-    private final VotingGroup votingGroup;
+    private final GroupParts parts;
     private final Standing standing;
     private final HandOver handOver;
     private final Consumer<LocalEvent> core;
@@ -42,10 +42,10 @@ public final class FullDisks {
      * @param isFull whether a peer has reported that its disk is full
      * @param changed tells the peers that this member's disk has become full, or has room again
      */
-    public FullDisks(VotingGroup votingGroup, HandOver handOver, Consumer<LocalEvent> core,
+    public FullDisks(GroupParts parts, HandOver handOver, Consumer<LocalEvent> core,
             LongPredicate isFull, Runnable changed) {
-        this.votingGroup = votingGroup;
-        this.standing = votingGroup.parts().standing();
+        this.parts = parts;
+        this.standing = parts.standing();
         this.handOver = handOver;
         this.core = core;
         this.isFull = isFull;
@@ -69,16 +69,16 @@ public final class FullDisks {
     /** Decides again. Called at each tick, and when the leader has changed. */
     public void look() {
         boolean isOwnFull = standing.isOwnDiskFull();
-        if (standing.leader() != votingGroup.parts().memberId()) {
+        if (standing.leader() != parts.memberId()) {
             spared = Set.of();
             refuse(isOwnFull ? DropReason.DISK_FULL : null);
             return;
         }
-        Set<Long> full = votingGroup.members();
+        Set<Long> full = parts.members();
         full.removeIf(member -> !isFull(member));
         boolean canCommit = full.isEmpty() || canCommit(standing.confState());
         Set<Long> peers = new TreeSet<>(full);
-        peers.remove(votingGroup.parts().memberId());
+        peers.remove(parts.memberId());
         spare(canCommit ? peers : Set.of());
         if (!canCommit) {
             refuse(DropReason.DISK_FULL);
@@ -95,7 +95,7 @@ public final class FullDisks {
     }
 
     private boolean isFull(long member) {
-        return member == votingGroup.parts().memberId()
+        return member == parts.memberId()
                 ? standing.isOwnDiskFull()
                 : isFull.test(member);
     }
@@ -111,8 +111,8 @@ public final class FullDisks {
     }
 
     private boolean isThere(long member) {
-        return member == votingGroup.parts().memberId()
-                || votingGroup.parts().host().network().isConnected(member);
+        return member == parts.memberId()
+                || parts.host().network().isConnected(member);
     }
 
     /*

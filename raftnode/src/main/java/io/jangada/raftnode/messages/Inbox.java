@@ -102,7 +102,7 @@ public final class Inbox {
      */
     public Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
-        boolean maySend = header.from() == from || votingGroup.members().contains(from);
+        boolean maySend = header.from() == from || parts.members().contains(from);
         if (stopped.getAsBoolean() || header.to() != parts.memberId() || !maySend
                 || votingGroup.votingRight().isOnItsOwn()) {
             return Optional.empty();

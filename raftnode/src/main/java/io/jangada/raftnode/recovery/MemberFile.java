@@ -1,149 +1,148 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.host.Losses;
 import io.jangada.wal.SlotFile;
-import io.jangada.wal.disk.Disk;
+import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
+import java.nio.BufferUnderflowException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
-/**
- * The {@link MemberRecord} of a data directory. Thread-safe; it is written by the WAL loop.
- */
-public final class MemberFile implements AutoCloseable {
+/** Keeps the {@link MemberRecord} on the disk. Thread-safe: the WAL loop makes all changes. */
+public final class MemberFile implements Losses {
     private static final Logger LOGGER = System.getLogger(MemberFile.class.getName());
-    private static final String FILE = "member";
-
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final SlotFile file;
-    /** What is not durable yet, in its order. Belongs to the WAL loop. */
-    private final Deque<Change> waiting = new ArrayDeque<>();
-    /** Written under the lock, read by any thread. */
-    private volatile MemberRecord record;
-    /** Written by the WAL loop, read by any thread. */
-    private volatile MemberRecord durable;
-    /** Written by the WAL loop, read by any thread. */
-    private volatile boolean full;
-
-    /** A record to be written, and what runs when it is. */
-    private record Change(MemberRecord record, Runnable then) {}
-
-    private MemberFile(SlotFile file, MemberRecord record) {
-        this.file = file;
-        this.record = record;
-        this.durable = record;
-    }
+    private final EventLoop walLoop;
+    private final Executor nodeLoop;
+    private final Consumer<Throwable> failed;
+    private final MemberRecord next;
+    /** What runs when {@link #next} is durable. */
+    private final List<Runnable> waiting = new ArrayList<>();
+    /** The groups with a loss, durable or not. */
+    private final Set<Long> lost = ConcurrentHashMap.newKeySet();
+    /* Written by the WAL loop, read by any thread. */
+    private volatile MemberRecord saved;
+    private volatile boolean isFull;
+    /** Written by the node loop, read by any thread. */
+    private volatile boolean isOfAllGroups;
 
     /**
-     * Counts one more start, durably. To be called by whoever holds the directory's lock.
+     * Begins one more run, durably; blocks. The caller holds the directory's lock, and closes {@code file}.
      *
-     * @param nonce names the start
+     * @param failed told if a later write fails
      * @throws IOException if the disk fails, or the record is another member's
      */
-    public static MemberFile open(Disk disk, Path directory, long clusterId, long memberId,
-            long nonce)
-            throws IOException {
-        Path path = directory.resolve(FILE);
-        SlotFile file = SlotFile.open(disk, path, MemberRecord.VERSION,
-                MemberRecord.SLOT_BYTES);
-        boolean opened = false;
+    public MemberFile(SlotFile file, WalIdentity identity, long nonce, EventLoop walLoop,
+            Executor nodeLoop, Consumer<Throwable> failed) throws IOException {
+        this.file = file;
+        this.walLoop = walLoop;
+        this.nodeLoop = nodeLoop;
+        this.failed = failed;
+        next = read(file, identity);
+        if (!next.identity.equals(identity)) {
+            throw new IOException(
+                    file.path() + " belongs to " + next.identity + ", not to " + identity);
+        }
+        next.addRun(nonce);
+        saved = write();
+        lost.addAll(next.losses.keySet());
+        isOfAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
+    }
+
+    private static MemberRecord read(SlotFile file, WalIdentity identity) {
         try {
-            Optional<MemberRecord> found = file.content().flatMap(MemberRecord::decode);
-            if (found.isEmpty() && (file.isDamaged() || file.content().isPresent())) {
+            return new MemberRecord(file.content().orElse(Bytes.EMPTY));
+        } catch (BufferUnderflowException none) {
+            if (file.isDamaged() || file.content().isPresent()) {
                 LOGGER.log(Level.WARNING, "nothing in {0} can be read; the peers will say whether"
-                        + " this member has lost data", path);
+                        + " this member has lost data", file.path());
             }
-            MemberRecord before = found.orElse(MemberRecord.blank(clusterId, memberId));
-            if (before.clusterId() != clusterId || before.memberId() != memberId) {
-                throw new IOException(path + " belongs to member "
-                        + Long.toHexString(before.memberId()) + " of cluster "
-                        + Long.toHexString(before.clusterId()) + ", not to member "
-                        + Long.toHexString(memberId) + " of cluster "
-                        + Long.toHexString(clusterId));
-            }
-            MemberRecord started = before.started(nonce);
-            file.write(started.encode());
-            opened = true;
-            return new MemberFile(file, started);
-        } finally {
-            if (!opened) {
-                file.close();
-            }
+            return MemberRecord.blank(identity);
         }
     }
 
-    public MemberRecord record() {
-        return record;
+    /** The record as it is on the disk; nobody changes it. */
+    public MemberRecord saved() {
+        return saved;
     }
 
-    /** The record as it is on the disk. */
-    MemberRecord durable() {
-        return durable;
-    }
-
-    /** Whether changes wait for room on the disk: what can be told again later is left out meanwhile. */
+    /** Whether changes wait for room on the disk. Callers leave out what they can repeat later. */
     boolean isFull() {
-        return full;
+        return isFull;
     }
 
-    /**
-     * Changes the record at once, and makes the change durable; on a full disk, once there is room. Any thread; a lock
-     * guards the change, which is rare, and is not held while it is written.
-     *
-     * @param writer the WAL loop
-     * @param then runs on the WAL loop when it is durable
-     * @param failed told if the disk fails
-     */
-    void update(UnaryOperator<MemberRecord> change, EventLoop writer, Runnable then,
-            Consumer<Throwable> failed) {
-        synchronized (this) {
-            MemberRecord next = change.apply(record);
-            record = next;
-            writer.execute(() -> {
-                waiting.add(new Change(next, then));
-                if (waiting.size() == 1) { // Else the disk is full, and is tried again.
-                    write(writer, failed);
-                }
-            });
-        }
-    }
-
-    private void write(EventLoop writer, Consumer<Throwable> failed) {
-        MemberRecord newest = waiting.getLast().record();
-        try {
-            if (!newest.equals(durable)) {
-                file.write(newest.encode());
+    /** Changes the record; {@code then} runs on the node loop once the change is durable. */
+    void update(Consumer<MemberRecord> change, Runnable then) {
+        walLoop.execute(() -> {
+            change.accept(next);
+            waiting.add(then);
+            if (!isFull) { // Else the next try is scheduled.
+                save();
             }
+        });
+    }
+
+    private void save() {
+        try {
+            saved = write();
+            isFull = false;
+            waiting.forEach(nodeLoop::execute);
+            waiting.clear();
         } catch (DiskFullException noRoom) {
-            LOGGER.log(full ? Level.DEBUG : Level.WARNING,
+            LOGGER.log(isFull ? Level.DEBUG : Level.WARNING,
                     "what this member remembers of runs waits for room: " + noRoom.getMessage());
-            full = true;
-            writer.schedule(() -> write(writer, failed), RETRY_NANOS);
-            return;
+            isFull = true;
+            walLoop.schedule(this::save, RETRY_NANOS);
         } catch (IOException e) {
             failed.accept(e);
-            return;
         }
-        full = false;
-        durable = newest;
-        List<Change> written = List.copyOf(waiting);
-        waiting.clear();
-        written.forEach(change -> change.then().run());
+    }
+
+    private MemberRecord write() throws IOException {
+        Bytes content = next.encode();
+        if (isFull || !file.content().orElse(Bytes.EMPTY).equals(content)) {
+            file.write(content);
+        }
+        return new MemberRecord(content);
+    }
+
+    /** A run of this member is lost, and with it data of any group. */
+    void addAll() {
+        isOfAllGroups = true;
     }
 
     @Override
-    public void close() throws IOException {
-        file.close();
+    public boolean isOfAllGroups() {
+        return isOfAllGroups;
+    }
+
+    @Override
+    public boolean has(long group) {
+        return lost.contains(group);
+    }
+
+    @Override
+    public void add(long group) {
+        lost.add(group);
+        update(record -> record.losses.putIfAbsent(group, false), () -> {});
+    }
+
+    @Override
+    public void remove(long group, Runnable then) {
+        lost.remove(group);
+        update(record -> record.losses.remove(group), then);
     }
 }

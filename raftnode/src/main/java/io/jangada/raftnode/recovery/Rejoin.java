@@ -13,6 +13,7 @@ import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.recovery.Report.Loss;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * What a leader does for a member that has lost data: see {@link VotingRight}. The member reports its loss once a second. Each time, the leader
- * takes the next step: it
+ * What a leader does for a member that has lost data: see {@link VotingRight}. The member reports its loss at least once a second. Each time, the
+ * leader takes the next step: it
  *
  * <ol>
  * <li>forgets what it knew of the member's log, and looks anew what the member has;
@@ -71,12 +71,18 @@ public final class Rejoin {
         stuckSinceNanos = OptionalLong.empty();
     }
 
-    /** {@code peer} has reported a loss; this member may lead or not. */
-    void heard(long peer, Loss loss) {
+    /** Whether this member leads, and {@code peer} is a voter. */
+    boolean leadsVoter(long peer) {
+        return parts.standing().leader() == parts.memberId()
+                && parts.standing().confState().voters().contains(peer);
+    }
+
+    /** {@code peer} has reported a loss. This member may lead or not, and be {@code intact} itself or not. */
+    void heard(long peer, Loss loss, boolean intact) {
         ConfState conf = parts.standing().confState();
         if (parts.standing().leader() == 0) {
             withLoss.add(peer);
-            warnIfStuck(conf);
+            warnIfStuck(conf, intact);
         }
         if (parts.standing().leader() != parts.memberId() || conf.isJoint() || changing) {
             return;
@@ -101,11 +107,10 @@ public final class Rejoin {
      * lost data itself, or has just started, may know neither the leader nor the present voters. It does not warn: somebody could give up a
      * cluster that recovers by itself.
      */
-    private void warnIfStuck(ConfState conf) {
+    private void warnIfStuck(ConfState conf, boolean intact) {
         long whole = conf.voters().stream()
                 .filter(id -> !withLoss.contains(id)).count();
-        boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint()
-                && !parts.host().losses().has(parts.config().group());
+        boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint() && intact;
         if (!canTell || whole > conf.voters().size() / 2) {
             stuckSinceNanos = OptionalLong.empty();
             return;
@@ -163,22 +168,13 @@ public final class Rejoin {
         return Bytes.copyOf(context.putLong(token).flip());
     }
 
-    /**
-     * A member that lost data has caught up, and is a voter again, or the learner that it was.
-     *
-     * @param token names the loss
-     */
-    record Promotion(long member, long token) {}
-
-    /** The promotion that {@code change} is; empty if it is another change. */
-    static Optional<Promotion> promotion(ConfChange change) {
+    /** The token of the loss that {@code change} ends; empty if it is another change. */
+    static OptionalLong token(ConfChange change) {
         Bytes context = change.context();
-        int prefix = PREFIX.size();
-        boolean isRejoin = context.size() == prefix + Long.BYTES
-                && context.slice(0, prefix).equals(PREFIX) && change.changes().size() == 1;
+        boolean isRejoin = context.size() == PREFIX.size() + Long.BYTES
+                && context.slice(0, PREFIX.size()).equals(PREFIX) && change.changes().size() == 1;
         return isRejoin
-                ? Optional.of(new Promotion(change.changes().getFirst().nodeId(),
-                        context.asByteBuffer().getLong(prefix)))
-                : Optional.empty();
+                ? OptionalLong.of(context.asByteBuffer().getLong(PREFIX.size()))
+                : OptionalLong.empty();
     }
 }

@@ -11,38 +11,35 @@ import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.membership.Standing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.LongPredicate;
 
 /**
  * Whether this member may vote in a group. A vote is a promise that rests on all earlier ones. So a member that has lost a part of its log,
- * or a vote, must not vote (Raft thesis 3.6, 3.8). Only in the state VOTING does it vote, and do its confirmations count.
+ * or a vote, must not vote (Raft thesis 3.6, 3.8). Only in the state VOTING does it vote, and do its acknowledgements count.
  *
  * <pre>
- * state        event                                                          next state
- * STARTING     the group begins, and the disk has the record of a loss        LOST_DATA
- *              the group begins                                               ASKING
- * ASKING       enough peers have said what they know, and nothing is missing  VOTING
- * ASKING,      a peer knows of something that is missing here                 LOST_DATA
- * VOTING       the same, and this member was the only voter                   LEFT_BEHIND
- * LOST_DATA    the leader has brought this member up to date, and the change  RECOVERED
- *              that makes it a voter again is applied; it names this loss
- * RECOVERED    the record of the loss is deleted                              VOTING
- * LEFT_BEHIND  nothing: the process must end; see LeftBehindException
+ * state        event                                                     next state
+ * (start)      the disk has the record of a loss                         LOST_DATA
+ *              it has none                                               ASKING
+ * ASKING       enough peers have answered, and nothing is missing        VOTING
+ * ASKING,      a peer knows a run or a promise that is missing here      LOST_DATA
+ * VOTING       the same, and this member is the only voter that it knows LEFT_BEHIND
+ * LOST_DATA    the change that names this loss's token is applied        RECOVERED
+ * RECOVERED    the record of the loss is deleted                         VOTING
+ * LEFT_BEHIND  none: the group stops once it hears the real leader
  * </pre>
  *
- * <p><b>Enough peers</b> are a majority, this member included, and then all others that answer within a moment: they may know better. A peer
- * that knows another run of this member, which may still be active, has to answer in any case. This member knows whom to ask once it has
- * applied all changes of membership that were committed when it started; peers tell it of later ones.
+ * <p><b>Enough peers</b> are a majority of the voters, this member included, and all others that answer within a moment: they may know
+ * better. A peer that has named a run which the directory does not remember has to answer in any case.
  *
- * <p><b>Left behind:</b> a member that began a group alone, and then lost its directory, begins it alone again and asks nobody. If a peer
- * proves the loss, the group has other members. What this member has written meanwhile is not the group's.
+ * <p><b>Left behind:</b> a member that began a group alone, and then lost its directory, begins it alone again and asks nobody. What it
+ * writes then is not the group's. It records no loss, so that an operator can still decide that the others are wrong.
  *
- * <p>Belongs to the node loop, but for what says otherwise. {@link Introductions} asks the peers, {@link Rejoin} is the leader's part.
+ * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
 public final class VotingRight {
     /** How long a majority that has answered is not enough, in ticks of 100 ms. */
@@ -51,112 +48,123 @@ public final class VotingRight {
 
     /** See the table above. */
     public enum State {
-        STARTING, ASKING, VOTING, LOST_DATA, RECOVERED, LEFT_BEHIND
+        ASKING, VOTING, LOST_DATA, RECOVERED, LEFT_BEHIND
     }
 
-    private final GroupConfig config;
-    private final long member;
-    private final EntryId atStart;
+    /**
+     * How a group has started on this member.
+     *
+     * @param log the term that was durable, and the index of the last entry
+     * @param lastChange the index of the last change of membership that was committed and not applied; 0 if there is none
+     * @param token random: it names the loss, if this start has one. The disk may be an older copy, so no start takes an earlier token
+     */
+    public record Start(GroupConfig config, long member, EntryId log, long lastChange,
+            long token) {}
+
+    private final Start start;
+    private final long group;
     private final Standing standing;
     private final Consumer<LocalEvent> core;
     private final Losses losses;
-    private final long lastChange;
-    /** The peers that have said what they know. */
-    private final Set<Long> answered = new HashSet<>();
-    /** Peers that know another run of this member, which may still be active. */
-    private final Set<Long> awaited = new HashSet<>();
+    private final LongPredicate doubts;
+    private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The newest electorate that a peer has told of. */
     private Electorate told = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
     private int majorityTicks;
-    /** Whether this run has recovered from a loss: that covers all that earlier runs had, whatever a peer knows of them. */
+    /** A recovery covers all that earlier runs had, whatever a peer tells of them later. */
     private boolean hasRecovered;
     /** Written by the node loop, read by any thread. */
-    private volatile State state = State.STARTING;
+    private volatile State state;
 
     /**
-     * Of a member that does not vote yet.
-     *
-     * @param atStart the term that was durable, and the index of the last entry
      * @param core hears whether this member abstains; it does at first
-     * @param lastChange the index of the last change of membership that was committed at the start, and not applied; 0 if there is none
+     * @param doubts whether a peer has named a run that the directory does not remember
      */
-    public VotingRight(GroupConfig config, long member, EntryId atStart, Standing standing,
-            Consumer<LocalEvent> core, Losses losses, long lastChange) {
-        this.config = config;
-        this.member = member;
-        this.atStart = atStart;
+    public VotingRight(Start start, Standing standing, Consumer<LocalEvent> core, Losses losses,
+            LongPredicate doubts) {
+        this.start = start;
+        this.group = start.config().group();
         this.standing = standing;
         this.core = core;
         this.losses = losses;
-        this.lastChange = lastChange;
+        this.doubts = doubts;
+        state = losses.has(group) ? State.LOST_DATA : State.ASKING;
     }
 
-    /** Any thread. */
     public State state() {
         return state;
     }
 
-    /** Whether this member may vote; any thread. */
     public boolean votes() {
         return state == State.VOTING;
     }
 
-    /** Whether this member knows what it has lost, if anything; any thread. */
-    boolean isKnown() {
-        return votes() || losses.has(config.group());
+    long token() {
+        return start.token();
     }
 
-    /** Whether this member is the only voter, as far as it knows; any thread. */
-    boolean isAlone() {
-        ConfState conf = standing.confState();
-        return conf.voters().equals(List.of(member)) && !conf.isJoint();
-    }
-
-    /**
-     * Whether this member follows nobody, and votes for nobody else: it leads alone, or is about to, or was left behind. Any thread.
-     */
-    public boolean isOnItsOwn() {
-        return switch (state) {
-            case LEFT_BEHIND -> true;
-            case STARTING, VOTING -> isAlone();
-            case ASKING, LOST_DATA, RECOVERED -> false;
-        };
+    /** Whether {@code peer} has recorded this run, and has said what it knows of the group. */
+    public boolean hasAnswerOf(long peer) {
+        return answered.contains(peer);
     }
 
     /** Whether this member has applied all changes of membership that were committed when it started. */
     boolean knowsMembers() {
-        return standing.electorate().index() >= lastChange;
+        return standing.electorate().index() >= start.lastChange();
     }
 
-    /** The group begins. */
-    public void begin() {
-        if (state != State.STARTING) {
-            return;
-        }
-        if (losses.has(config.group())) {
-            state = State.LOST_DATA;
-        } else if (hasEnoughAnswers(0)) { // At once: a member that is alone hears nobody before it votes.
-            vote();
-        } else {
-            state = State.ASKING;
-        }
+    /** Whether this member is the only voter, as far as it knows. */
+    boolean isAlone() {
+        ConfState conf = standing.confState();
+        return conf.voters().equals(List.of(start.member())) && !conf.isJoint() && knowsMembers();
     }
 
-    /** 100 ms have passed; may come before the group has begun. */
-    public void tick() {
-        look(1);
+    /** Whether this member follows nobody, and votes for nobody else: it leads alone, or is about to, or was left behind. */
+    public boolean isOnItsOwn() {
+        return switch (state) {
+            case LEFT_BEHIND -> true;
+            case ASKING, VOTING -> isAlone();
+            case LOST_DATA, RECOVERED -> false;
+        };
     }
 
-    /** A change of membership is in force. */
-    public void membershipChanged() {
+    /** Looks whether this member has asked enough. Called when the group begins, and after each change of membership. */
+    public void look() {
         look(0);
     }
 
-    private void look(int ticks) {
-        if (state == State.ASKING && hasEnoughAnswers(ticks)) {
+    /** Looks again after so many ticks of 100 ms. */
+    void look(int ticks) {
+        if (state != State.ASKING || !knowsMembers()) {
+            return;
+        }
+        if (losses.isOfAllGroups() && !isAlone()) {
+            lost("the data directory has lost data of all its groups");
+        } else if (hasEnoughAnswers(ticks)) {
             vote();
         }
+    }
+
+    private boolean hasEnoughAnswers(int ticks) {
+        List<Long> voters = voters();
+        List<Long> silent = voters.stream()
+                .filter(id -> id != start.member() && !answered.contains(id)).toList();
+        if (silent.size() * 2 >= voters.size() || silent.stream().anyMatch(doubts::test)) {
+            return false;
+        }
+        majorityTicks += ticks;
+        return silent.isEmpty() || majorityTicks >= PATIENCE_TICKS;
+    }
+
+    /* The present voters may be others than this member knows, and a candidate that could tell it so may need its vote. */
+    private List<Long> voters() {
+        Electorate newest = told.index() > standing.electorate().index()
+                ? told
+                : standing.electorate();
+        return newest.voters().isEmpty()
+                ? start.config().members().stream().map(Member::id).distinct().toList()
+                : List.copyOf(newest.voters());
     }
 
     private void vote() {
@@ -164,105 +172,59 @@ public final class VotingRight {
         core.accept(new LocalEvent.Abstain(false));
     }
 
-    /* After so many ticks more. */
-    private boolean hasEnoughAnswers(int ticks) {
-        if (!knowsMembers()) {
-            return false;
+    /** {@code peer} has recorded this run, and answers. */
+    void answered(long peer, Answer answer) {
+        EntryId promise = answer.promises().get(group);
+        if (promise == null || !knowsMembers()) {
+            return; // This member asks again.
         }
-        Set<Long> others = new TreeSet<>(newest().voters());
-        int majorityWithThis = others.size() / 2;
-        others.remove(member);
-        answered.retainAll(others);
-        awaited.retainAll(others);
-        boolean haveAll = answered.size() == others.size();
-        if (!awaited.isEmpty() || (!haveAll && answered.size() < majorityWithThis)) {
-            return false;
+        Electorate news = answer.electorates().getOrDefault(group, told);
+        if (news.index() > told.index() && news.voters().contains(start.member())) {
+            told = news;
         }
-        majorityTicks += ticks;
-        return haveAll || majorityTicks >= PATIENCE_TICKS;
-    }
-
-    /* The present voters may be others than this member knows, and a candidate that could tell it so may need its vote. */
-    private Electorate newest() {
-        Electorate own = standing.electorate();
-        if (told.index() > own.index()) {
-            return told;
-        }
-        return own.voters().isEmpty()
-                ? new Electorate(0,
-                        config.members().stream().map(Member::id).collect(Collectors.toSet()))
-                : own;
-    }
-
-    // What the peers say.
-
-    /** A peer says who votes. Where this member does not, nobody needs what it promises. */
-    void told(Electorate electorate) {
-        if (electorate.index() > told.index() && electorate.voters().contains(member)) {
-            told = electorate;
-        }
-    }
-
-    /** {@code peer} has said what it knows: this member had {@code claim} at least, a term and an index. */
-    void answered(long peer, EntryId claim) {
-        if (claim.compareTo(atStart) > 0) {
-            earlierRunHadMore("peer " + Long.toHexString(peer) + " knows that it had term "
-                    + claim.term() + " and index " + claim.index() + ", but it began with "
-                    + atStart.term() + " and " + atStart.index());
+        if (promise.compareTo(start.log()) > 0) {
+            lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
+                    .formatted(peer, promise.term(), promise.index(), start.log().term(),
+                            start.log().index()));
         }
         answered.add(peer);
-        awaited.remove(peer);
-        look(0);
-    }
-
-    /** {@code peer} knows another run of this member, and cannot tell yet whether that is over. */
-    void waitFor(long peer) {
-        awaited.add(peer);
+        look();
     }
 
     /** An earlier run had something that this one began without. */
-    void earlierRunHadMore(String why) {
-        if (!hasRecovered) {
-            lost(why);
-        }
-    }
-
-    /** It is proved that data is lost. */
     void lost(String why) {
-        if (state == State.LEFT_BEHIND || state == State.LOST_DATA) {
+        if (hasRecovered || state == State.LEFT_BEHIND || state == State.LOST_DATA) {
             return;
         }
-        boolean isLeftBehind = isAlone() && knowsMembers();
-        state = isLeftBehind ? State.LEFT_BEHIND : State.LOST_DATA;
         core.accept(new LocalEvent.Abstain(true));
-        if (isLeftBehind) {
-            LOGGER.log(Level.ERROR,
-                    "member votes alone in a group that has others, and abstains: its data"
-                            + " directory was emptied, or is an older copy; if it is right, and the others are"
-                            + " to be given up, stop them and start it again group={0} member={1}"
-                            + " reason=\"{2}\"",
-                    config.group(), Long.toHexString(member), why);
+        if (isAlone()) {
+            state = State.LEFT_BEHIND;
+            log(Level.ERROR, "member votes alone in a group that has others, and abstains: its data"
+                    + " directory was emptied, or is an older copy; if it is right, and the others are"
+                    + " to be given up, stop them and start it again", " reason=\"" + why + "\"");
         } else {
-            LOGGER.log(Level.WARNING, "member has lost data and does not vote until it has"
-                    + " caught up as a learner group={0} member={1} reason=\"{2}\"",
-                    config.group(), Long.toHexString(member), why);
-            losses.add(config.group());
+            state = State.LOST_DATA;
+            log(Level.WARNING,
+                    "member has lost data and does not vote until it has caught up as a learner",
+                    " reason=\"" + why + "\"");
+            losses.add(group);
         }
     }
 
-    /** A change is applied that makes this member a voter again, after the loss {@code token}. */
+    /** A change is applied that ends the recovery from the loss {@code token}. */
     void promoted(long token) {
-        if (!losses.isLoss(config.group(), token)) {
-            return;
-        }
-        hasRecovered = true;
-        state = State.RECOVERED;
-        losses.recovered(config.group(), () -> {
-            if (state == State.RECOVERED) { // Else another loss was found since.
-                LOGGER.log(Level.INFO, "member has caught up and votes again group={0} member={1}",
-                        config.group(), Long.toHexString(member));
+        if (state == State.LOST_DATA && token == start.token()) {
+            hasRecovered = true;
+            state = State.RECOVERED;
+            losses.remove(group, () -> {
                 vote();
-            }
-        });
+                log(Level.INFO, "member has caught up and votes again", "");
+            });
+        }
+    }
+
+    private void log(Level level, String what, String more) {
+        LOGGER.log(level, "%s group=%s member=%x state=%s%s".formatted(what, group, start.member(),
+                state, more));
     }
 }

@@ -1,9 +1,5 @@
 /**
- * Keeps a member that lost data from voting, and brings it back.
- *
- * <p>Hosts tell each other who they are ({@code Introductions}) and remember it ({@code PeerMemory}). So a member learns that it lost data
- * ({@code LossCheck}). It does not vote until it has recovered ({@code VotingRight} has the table of states), and its leader brings it up to
- * date ({@code Rejoin}).
+ * Keeps a member that lost data from voting, and brings it back: docs/recovery.md. Begin with the table of states in {@code VotingRight}.
  */
 @NullMarked
 package io.jangada.raftnode.recovery;

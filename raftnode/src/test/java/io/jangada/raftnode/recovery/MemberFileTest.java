@@ -2,9 +2,12 @@
 package io.jangada.raftnode.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.wal.SlotFile;
+import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -19,24 +22,29 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MemberFileTest {
-    private static final Path DIRECTORY = Path.of("/member/wal");
+    private static final Path FILE = Path.of("/member/wal/member");
+
+    private final MemoryDisk disk = new MemoryDisk();
+    private final VirtualEventLoops loops = new VirtualEventLoops();
+    private final List<Throwable> failures = new ArrayList<>();
+    private final EventLoop loop = loops.loop("wal", failures::add);
+
+    private MemberFile open(long member) throws IOException {
+        return new MemberFile(
+                SlotFile.open(disk, FILE, MemberRecord.VERSION, MemberRecord.SLOT_BYTES),
+                new WalIdentity(7, member), 11, loop, loop, failures::add);
+    }
 
     @Test
     void whatChangesOnAFullDiskIsDurableOnceThereIsRoom() throws IOException {
-        MemoryDisk disk = new MemoryDisk();
-        VirtualEventLoops loops = new VirtualEventLoops();
-        List<Throwable> failures = new ArrayList<>();
-        EventLoop loop = loops.loop("wal", failures::add);
-        MemberFile identity = MemberFile.open(disk, DIRECTORY, 7, 1, 11);
+        MemberFile identity = open(1);
         List<String> durable = new ArrayList<>();
 
         disk.faults((call, path) -> call == DiskCall.WRITE
                 ? Optional.of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
                 : Optional.empty());
-        identity.update(record -> record.started(12), loop, () -> durable.add("first"),
-                failures::add);
-        identity.update(record -> record.started(13), loop, () -> durable.add("second"),
-                failures::add);
+        identity.update(record -> record.addRun(12), () -> durable.add("first"));
+        identity.update(record -> record.addRun(13), () -> durable.add("second"));
         loops.runFor(Duration.ofSeconds(10));
         assertThat(identity.isFull()).isTrue();
         assertThat(durable).isEmpty();
@@ -46,9 +54,32 @@ class MemberFileTest {
         assertThat(identity.isFull()).isFalse();
         assertThat(durable).containsExactly("first", "second");
         assertThat(failures).isEmpty();
-        identity.close();
-        try (MemberFile next = MemberFile.open(disk, DIRECTORY, 7, 1, 14)) {
-            assertThat(next.record().number()).isEqualTo(4);
+        assertThat(open(1).saved().run().number()).isEqualTo(4);
+    }
+
+    @Test
+    void theRecordOfAnotherMemberIsRefused() throws IOException {
+        open(1);
+        assertThatIOException().isThrownBy(() -> open(2))
+                .withMessage(FILE + " belongs to cluster 7 member 1, not to cluster 7 member 2");
+    }
+
+    @Test
+    void aRecordThatCannotNameAllLossesMeansAllGroups() throws IOException {
+        MemberFile file = open(1);
+        for (long group = 0; group <= MemberRecord.LOSSES_MAX; group++) {
+            file.add(group);
         }
+        loops.runFor(Duration.ofMillis(1));
+        assertThat(file.saved().losses).doesNotContainKey((long) MemberRecord.LOSSES_MAX);
+        assertThat(open(1).isOfAllGroups()).isTrue();
+
+        file.remove(0, () -> {});
+        file.remove(1, () -> {});
+        loops.runFor(Duration.ofMillis(1));
+        MemberFile next = open(1);
+        assertThat(next.isOfAllGroups()).isFalse();
+        assertThat(next.has(MemberRecord.LOSSES_MAX)).isTrue();
+        assertThat(next.has(0)).isFalse();
     }
 }

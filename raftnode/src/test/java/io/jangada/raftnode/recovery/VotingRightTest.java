@@ -13,7 +13,9 @@ import io.jangada.raftnode.host.Losses;
 import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.membership.Standing;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -27,13 +29,23 @@ class VotingRightTest {
     private final Standing standing = new Standing(GROUP, 1, 5, 100,
             ConfState.ofVoters(List.of(1L, 2L, 3L)));
     private final OneLoss losses = new OneLoss();
+    private final Set<Long> doubting = new HashSet<>();
     private final VotingRight right = right();
 
     private VotingRight right() {
-        return new VotingRight(
-                GroupConfig.builder(GROUP, GroupStart.NEW,
-                        List.of(member(1), member(2), member(3))).build(),
-                1, AT_START, standing, core::add, losses, 0);
+        GroupConfig config = GroupConfig.builder(GROUP, GroupStart.NEW,
+                List.of(member(1), member(2), member(3))).build();
+        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN), standing,
+                core::add, losses, doubting::contains);
+    }
+
+    private static Answer answer(EntryId promise) {
+        return new Answer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(), Map.of());
+    }
+
+    private static Answer answer(Electorate voters) {
+        return new Answer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
+                Map.of(GROUP, voters));
     }
 
     private static Member member(long id) {
@@ -42,6 +54,7 @@ class VotingRightTest {
 
     private static final class OneLoss implements Losses {
         private boolean lost;
+        private boolean isOfAllGroups;
         /** What waits for the disk, where it is slow. */
         private @Nullable List<Runnable> waiting;
 
@@ -51,8 +64,8 @@ class VotingRightTest {
         }
 
         @Override
-        public boolean isLoss(long group, long token) {
-            return lost && token == TOKEN;
+        public boolean isOfAllGroups() {
+            return isOfAllGroups;
         }
 
         @Override
@@ -61,7 +74,7 @@ class VotingRightTest {
         }
 
         @Override
-        public void recovered(long group, Runnable then) {
+        public void remove(long group, Runnable then) {
             lost = false;
             if (waiting == null) {
                 then.run();
@@ -74,12 +87,12 @@ class VotingRightTest {
     @Test
     void abstainsUntilAMajorityHasAnsweredAndTheOthersHadTheirTime() {
         tick(VotingRight.PATIENCE_TICKS);
-        right.begin();
+        right.look();
         assertThat(core).isEmpty();
-        right.answered(9, EntryId.ZERO);
+        right.answered(9, answer(EntryId.ZERO));
         tick(VotingRight.PATIENCE_TICKS);
         assertThat(right.votes()).isFalse();
-        right.answered(2, AT_START);
+        right.answered(2, answer(AT_START));
         tick(VotingRight.PATIENCE_TICKS - 1);
         assertThat(right.votes()).isFalse();
         tick(1);
@@ -89,25 +102,25 @@ class VotingRightTest {
 
     private void tick(int times) {
         for (int i = 0; i < times; i++) {
-            right.tick();
+            right.look(1);
         }
     }
 
     @Test
     void waitsForNobodyOnceAllHaveAnswered() {
-        right.begin();
-        right.answered(2, AT_START);
-        right.answered(3, AT_START);
+        right.look();
+        right.answered(2, answer(AT_START));
+        right.answered(3, answer(AT_START));
         assertThat(right.votes()).isTrue();
     }
 
     /** Simulated: the majority had never heard of a member that was wiped, and answered first. */
     @Test
     void whoAnswersAMomentLaterThanAMajorityProvesALossToo() {
-        right.begin();
-        right.answered(2, EntryId.ZERO);
+        right.look();
+        right.answered(2, answer(EntryId.ZERO));
         assertThat(right.votes()).isFalse();
-        right.answered(3, new EntryId(6, 0));
+        right.answered(3, answer(new EntryId(6, 0)));
         tick(VotingRight.PATIENCE_TICKS);
         assertThat(losses.lost).isTrue();
         assertThat(right.votes()).isFalse();
@@ -116,35 +129,41 @@ class VotingRightTest {
     /** The others do not know better; it does, and tells of what it knows once the run before is certainly over. */
     @Test
     void whoKnowsOfAnotherRunIsWaitedFor() {
-        right.begin();
-        right.waitFor(3);
-        right.answered(2, EntryId.ZERO);
+        right.look();
+        doubting.add(3L);
+        right.answered(2, answer(EntryId.ZERO));
         tick(10 * VotingRight.PATIENCE_TICKS);
         assertThat(right.votes()).isFalse();
-        right.answered(3, AT_START);
+        right.answered(3, answer(AT_START));
         assertThat(right.votes()).isTrue();
     }
 
-    /** The host looks at each tick, perhaps before the group has begun. */
     @Test
-    void aLookBeforeTheBeginningChangesNothing() {
+    void theOnlyVoterAsksNobody() {
         standing.confState(100, ConfState.ofVoters(List.of(1L)));
-        right.tick();
-        right.begin();
+        losses.isOfAllGroups = true;
+        right.look();
         assertThat(core).containsExactly(new LocalEvent.Abstain(false));
         assertThat(right.votes()).isTrue();
+    }
+
+    @Test
+    void aRecordedLossOutlastsAStart() {
+        losses.lost = true;
+        VotingRight next = right();
+        next.answered(2, answer(AT_START));
+        next.answered(3, answer(AT_START));
+        assertThat(next.state()).isEqualTo(VotingRight.State.LOST_DATA);
     }
 
     /** Of the voters that it knows nobody may be left. */
     @Test
     void thoseAreAskedWhoVoteNow() {
-        right.begin();
-        right.told(new Electorate(101, Set.of(2L, 4L)));
-        right.answered(4, EntryId.ZERO);
+        right.look();
+        right.answered(4, answer(new Electorate(101, Set.of(2L, 4L))));
         tick(VotingRight.PATIENCE_TICKS);
         assertThat(right.votes()).as("not of a group without it").isFalse();
-        right.told(new Electorate(102, Set.of(1L, 2L, 4L)));
-        right.answered(4, EntryId.ZERO);
+        right.answered(4, answer(new Electorate(102, Set.of(1L, 2L, 4L))));
         tick(VotingRight.PATIENCE_TICKS);
         assertThat(right.votes()).isTrue();
     }
@@ -154,9 +173,9 @@ class VotingRightTest {
         for (EntryId claim : List.of(new EntryId(6, 0), new EntryId(5, 101))) {
             losses.lost = false;
             VotingRight next = right();
-            next.begin();
-            next.answered(2, claim);
-            next.answered(3, EntryId.ZERO);
+            next.look();
+            next.answered(2, answer(claim));
+            next.answered(3, answer(EntryId.ZERO));
             assertThat(losses.lost).as("%s", claim).isTrue();
             assertThat(next.state()).isEqualTo(VotingRight.State.LOST_DATA);
         }
@@ -164,17 +183,17 @@ class VotingRightTest {
 
     @Test
     void aLongerLogOfAnEarlierTermIsNoLoss() {
-        right.begin();
-        right.answered(2, new EntryId(4, 500));
-        right.answered(3, EntryId.ZERO);
+        right.look();
+        right.answered(2, answer(new EntryId(4, 500)));
+        right.answered(3, answer(EntryId.ZERO));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
     }
 
     @Test
     void votesAgainWithThePromotionAfterThisLossOnly() {
-        right.begin();
-        right.answered(2, new EntryId(6, 0));
+        right.look();
+        right.answered(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN + 1);
         assertThat(right.votes()).isFalse();
         right.promoted(TOKEN);
@@ -184,10 +203,10 @@ class VotingRightTest {
     /** A peer that could not answer before tells of the loss that is made good. */
     @Test
     void aClaimOfARunBeforeTheRepairProvesNoOtherLoss() {
-        right.begin();
-        right.answered(2, new EntryId(6, 0));
+        right.look();
+        right.answered(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN);
-        right.answered(3, new EntryId(6, 0));
+        right.answered(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
     }
@@ -196,7 +215,7 @@ class VotingRightTest {
     @Test
     void norDoesItWhileTheRepairIsNotDurableYet() {
         List<Runnable> disk = repairedOnASlowDisk();
-        right.answered(3, new EntryId(6, 0));
+        right.answered(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isFalse();
         disk.forEach(Runnable::run);
@@ -206,29 +225,21 @@ class VotingRightTest {
     /** Simulated: who had been away knew a still older run, and two of three did not vote. */
     @Test
     void aRunBeforeTheRepairProvesNoOtherLoss() {
-        right.begin();
-        right.earlierRunHadMore("a run");
+        right.look();
+        right.lost("a run");
         assertThat(losses.lost).isTrue();
         right.promoted(TOKEN);
-        right.earlierRunHadMore("an older run");
+        right.lost("an older run");
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
-    }
-
-    @Test
-    void aLossThatIsFoundBeforeTheRepairOfAnotherIsDurableStays() {
-        List<Runnable> disk = repairedOnASlowDisk();
-        right.lost("another run");
-        disk.forEach(Runnable::run);
-        assertThat(right.votes()).isFalse();
     }
 
     /** What the disk has yet to do then. */
     private List<Runnable> repairedOnASlowDisk() {
         List<Runnable> disk = new ArrayList<>();
         losses.waiting = disk;
-        right.begin();
-        right.answered(2, new EntryId(6, 0));
+        right.look();
+        right.answered(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN);
         return disk;
     }

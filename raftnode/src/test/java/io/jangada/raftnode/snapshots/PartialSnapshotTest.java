@@ -21,7 +21,8 @@ import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.recovery.MemberFile;
-import io.jangada.raftnode.recovery.RecordedLosses;
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.wal.SlotFile;
 import io.jangada.wal.SnapshotReceiver;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.Wal;
@@ -58,12 +59,14 @@ class PartialSnapshotTest {
         Instruments instruments = new Instruments(RaftMetrics.NONE, loops.clock());
         Network network = new LoopbackHub().join(1, Runnable::run);
         SplittableRandom random = new SplittableRandom(1);
-        MemberFile identity = MemberFile.open(disk, Path.of("/member/wal"), 7, 1, 1);
+        MemberFile member = new MemberFile(SlotFile.open(disk, Path.of("/member/wal/member"),
+                MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
+                failure -> {});
         partial = new PartialSnapshot(new HostParts(1, loop, loop,
                 new WalWriter(wal, loop, instruments), store, network,
                 new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
                 new FileWork(loops.background()), instruments,
-                random, new RecordedLosses(identity, loop, loop, random, failure -> {}),
+                random, member,
                 new SlabPool(0), () -> Long.MAX_VALUE));
     }
 

@@ -1,7 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.recovery;
+package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.host.Fields;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;

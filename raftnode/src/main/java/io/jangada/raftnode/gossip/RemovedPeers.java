@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.recovery;
+package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Tells peers that they were removed. A member that was down at that moment does not know it.
@@ -20,9 +19,9 @@ import java.util.function.Supplier;
  */
 final class RemovedPeers {
     private final HostParts host;
-    private final Supplier<Collection<VotingGroup>> groups;
+    private final Collection<GossipGroup> groups;
 
-    RemovedPeers(HostParts host, Supplier<Collection<VotingGroup>> groups) {
+    RemovedPeers(HostParts host, Collection<GossipGroup> groups) {
         this.host = host;
         this.groups = groups;
     }
@@ -33,10 +32,10 @@ final class RemovedPeers {
             return;
         }
         Map<Long, CompletableFuture<Boolean>> removals = new TreeMap<>();
-        for (VotingGroup group : groups.get()) {
-            EntryId log = logs.get(group.group());
-            if (log != null && !group.members().contains(peer)) {
-                removals.put(group.group(), log.index() > 0
+        for (GossipGroup group : groups) {
+            EntryId log = logs.get(group.id());
+            if (log != null && !group.parts().members().contains(peer)) {
+                removals.put(group.id(), log.index() > 0
                         ? group.wasRemoved().apply(peer)
                         : CompletableFuture.completedFuture(false));
             }
@@ -51,8 +50,8 @@ final class RemovedPeers {
     /* The log of a member that was removed ends before the removal. If it is longer than the log here, this member lags, or has begun alone
      * on an empty directory: it cannot say who was removed. */
     private boolean hasAll(Map<Long, EntryId> logs) {
-        return groups.get().stream()
-                .allMatch(group -> logs.getOrDefault(group.group(), EntryId.ZERO).index() <= group
+        return groups.stream()
+                .allMatch(group -> logs.getOrDefault(group.id(), EntryId.ZERO).index() <= group
                         .parts().storage().lastIndex());
     }
 
@@ -60,7 +59,7 @@ final class RemovedPeers {
     private void tell(long peer, Map<Long, CompletableFuture<Boolean>> removals,
             Consumer<Bytes> reply) {
         boolean isGone = removals.values().stream().allMatch(CompletableFuture::join)
-                && groups.get().stream().noneMatch(group -> group.members().contains(peer));
+                && groups.stream().noneMatch(group -> group.parts().members().contains(peer));
         if (isGone) {
             host.peers().partFrom(peer);
             return;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.recovery;
+package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.EntryId;
 import java.nio.BufferUnderflowException;
@@ -13,51 +13,35 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Writes and reads the parts of records and notes. A count stands before each collection, and a map is in the order of its keys. What
- * reads throws BufferUnderflowException where the bytes end early, or a count is above its limit.
+ * Writes and reads the parts of a host's records and notes. A count stands before each collection, and a map is in the order of its keys.
+ * A read throws BufferUnderflowException if the bytes end early, or a count is above its limit.
  */
-final class Fields {
+public final class Fields {
     private Fields() {}
 
-    static void put(ByteBuffer target, Run run) {
-        target.putLong(run.number()).putLong(run.nonce());
-    }
-
-    static Run run(ByteBuffer source) {
-        return new Run(source.getLong(), source.getLong());
-    }
-
-    static void put(ByteBuffer target, EntryId id) {
+    public static void put(ByteBuffer target, EntryId id) {
         target.putLong(id.term()).putLong(id.index());
     }
 
-    static EntryId id(ByteBuffer source) {
+    public static EntryId id(ByteBuffer source) {
         return new EntryId(source.getLong(), source.getLong());
     }
 
-    static void put(ByteBuffer target, Loss loss) {
-        put(target.putLong(loss.token()), loss.wasVoter());
-    }
-
-    static Loss loss(ByteBuffer source) {
-        return new Loss(source.getLong(), flag(source));
-    }
-
-    static void put(ByteBuffer target, boolean flag) {
+    public static void put(ByteBuffer target, boolean flag) {
         target.put((byte) (flag ? 1 : 0));
     }
 
-    static boolean flag(ByteBuffer source) {
+    public static boolean flag(ByteBuffer source) {
         return source.get() != 0;
     }
 
     /** {@code put} writes one value. */
-    static <V> void put(ByteBuffer target, Collection<V> values, Consumer<V> put) {
+    public static <V> void put(ByteBuffer target, Collection<V> values, Consumer<V> put) {
         target.putInt(values.size());
         values.forEach(put);
     }
 
-    static <V> List<V> list(ByteBuffer source, int countMax, Supplier<V> value) {
+    public static <V> List<V> list(ByteBuffer source, int countMax, Supplier<V> value) {
         List<V> values = new ArrayList<>();
         for (int i = count(source, countMax); i > 0; i--) {
             values.add(value.get());
@@ -66,7 +50,7 @@ final class Fields {
     }
 
     /** {@code put} writes one value, behind its key. */
-    static <V> void put(ByteBuffer target, Map<Long, V> values, Consumer<V> put) {
+    public static <V> void put(ByteBuffer target, Map<Long, V> values, Consumer<V> put) {
         target.putInt(values.size());
         new TreeMap<>(values).forEach((key, value) -> {
             target.putLong(key);
@@ -74,12 +58,20 @@ final class Fields {
         });
     }
 
-    static <V> Map<Long, V> map(ByteBuffer source, int countMax, Supplier<V> value) {
+    public static <V> Map<Long, V> map(ByteBuffer source, int countMax, Supplier<V> value) {
         Map<Long, V> values = new TreeMap<>();
         for (int i = count(source, countMax); i > 0; i--) {
             values.put(source.getLong(), value.get());
         }
         return values;
+    }
+
+    /** The first {@code countMax} of {@code values}, in their order: as many as a record or a note holds. */
+    public static <V> Map<Long, V> first(Map<Long, V> values, int countMax) {
+        Map<Long, V> first = new TreeMap<>();
+        values.entrySet().stream().limit(countMax)
+                .forEach(one -> first.put(one.getKey(), one.getValue()));
+        return first;
     }
 
     private static int count(ByteBuffer source, int max) {

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.recovery;
+package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
 import java.util.HashSet;

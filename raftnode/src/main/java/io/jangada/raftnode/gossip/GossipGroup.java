@@ -1,0 +1,26 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.recovery.VotingGroup;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/**
+ * What {@link Introductions} needs of a group. Immutable.
+ *
+ * @param voting the group's recovery
+ * @param wasRemoved whether a peer that has some of the group's log was removed: see {@link RemovedPeers}; any thread
+ * @param skipped the entries that the state machine does not get
+ */
+public record GossipGroup(VotingGroup voting, LongFunction<CompletableFuture<Boolean>> wasRemoved,
+        SkippedEntries skipped) {
+
+    long id() {
+        return voting.id();
+    }
+
+    GroupParts parts() {
+        return voting.parts();
+    }
+}

@@ -1,0 +1,48 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.network.HostPort;
+import io.jangada.raftnode.AlreadyBegunException;
+import io.jangada.raftnode.LeftBehindException;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.VotingRight;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Stops a group, or warns, if other members have begun a group of the same number: each would acknowledge writes. Belongs to the node loop. */
+final class Rivals {
+    private static final Logger LOGGER = System.getLogger(Rivals.class.getName());
+
+    /** The groups that this member has warned of. */
+    private final Set<Long> warned = new TreeSet<>();
+
+    /** {@code peer} says that {@code group} has begun without this member. A member that has not voted or heard a leader yet gives up. */
+    static void begunWithout(GroupParts group, long peer) {
+        if (group.durable().equals(GroupParts.BOOTSTRAP)) {
+            group.failed().accept(
+                    new AlreadyBegunException(group.memberId(), group.config().group(), peer));
+        }
+    }
+
+    /** This member is on its own in {@code group}, and hears {@code leader}, which listens at {@code addresses}. */
+    void heardLeader(VotingGroup group, long leader, List<HostPort> addresses) {
+        GroupParts parts = group.parts();
+        if (group.votingRight().state() == VotingRight.State.LEFT_BEHIND) {
+            parts.failed().accept(new LeftBehindException(parts.memberId(), group.id(),
+                    new Member(leader, addresses)));
+        } else if (parts.standing().leader() == parts.memberId()
+                && group.votingRight().hasAnswerOf(leader) && warned.add(group.id())) {
+            LOGGER.log(Level.ERROR, "there are two groups of this number, and each acknowledges"
+                    + " writes: member {1} leads one alone, and member {2} leads members that have"
+                    + " begun it anew. Stop those whose writes are to be given up, empty their"
+                    + " directories, start them with GroupStart.JOIN, and let the leader add them"
+                    + " group={0}", group.id(), Long.toHexString(parts.memberId()),
+                    Long.toHexString(leader));
+        }
+    }
+}

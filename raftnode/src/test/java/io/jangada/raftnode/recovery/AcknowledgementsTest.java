@@ -1,0 +1,88 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.host.Groups;
+import io.jangada.raftnode.membership.Standing;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class AcknowledgementsTest {
+    private static final long TOKEN = 77;
+    private static final Report ASKS = report(Groups.of(Set.of(1L)), Map.of());
+    private static final Report VOTES = report(Groups.NONE, Map.of());
+
+    private final Standing standing = new Standing(1, 1, 5, 100,
+            ConfState.ofVoters(List.of(1L, 2L, 3L)));
+    private final Acknowledgements acknowledgements = new Acknowledgements(1, standing);
+
+    private static Message ack(long from, long term, long index) {
+        return new Message.AppendResponse(from, 1, term, index);
+    }
+
+    private static Report lost(long token) {
+        return report(Groups.NONE, Map.of(1L, new Report.Loss(token, true)));
+    }
+
+    private static Report report(Groups asks, Map<Long, Report.Loss> losses) {
+        return new Report(new Run(1, 1), Run.NONE, Run.NONE, asks, Map.of(1L, EntryId.ZERO),
+                losses);
+    }
+
+    /** Simulated: a late report of a loss that was over made its sender a learner again. */
+    @Test
+    void aPeerThatIsPromotedHasRecovered() {
+        assertThat(acknowledgements.isWhole(2, lost(TOKEN))).isFalse();
+        acknowledgements.promoted(2, TOKEN);
+        assertThat(acknowledgements.isWhole(2, lost(TOKEN))).isTrue();
+        assertThat(acknowledgements.isWhole(2, lost(TOKEN + 1))).isFalse();
+        assertThat(acknowledgements.isWhole(3, lost(TOKEN))).isFalse();
+    }
+
+    @Test
+    void whatAVoterConfirmsDoesNotCountUntilItKnowsThatItHasForgottenNothing() {
+        Message heartbeat = new Message.HeartbeatResponse(2, 1, 5, 3);
+        assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS)).isFalse();
+        assertThat(acknowledgements.counts(heartbeat, ASKS)).isFalse();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isFalse();
+        assertThat(acknowledgements.take(2)).isEqualTo(EntryId.ZERO);
+        assertThat(acknowledgements.counts(ack(2, 5, 90), VOTES)).isTrue();
+        assertThat(acknowledgements.counts(heartbeat, VOTES)).isTrue();
+        assertThat(acknowledgements.take(2)).isEqualTo(new EntryId(5, 90));
+    }
+
+    @Test
+    void whatALearnerConfirmsCountsAndSoItDoesAfterThePromotion() {
+        standing.confState(100, new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(),
+                false));
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isTrue();
+        acknowledgements.promoted(2, TOKEN);
+        standing.confState(100, ConfState.ofVoters(List.of(1L, 2L, 3L)));
+        assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN))).isTrue();
+        assertThat(acknowledgements.counts(ack(2, 5, 91),
+                lost(TOKEN + 1))).isFalse();
+    }
+
+    @Test
+    void theTermOfAVoteIsAcknowledgedWithIt() {
+        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, false), VOTES))
+                .isTrue();
+        assertThat(acknowledgements.take(2)).isEqualTo(EntryId.ZERO);
+        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, true), VOTES))
+                .isTrue();
+        assertThat(acknowledgements.take(2)).isEqualTo(new EntryId(6, 0));
+    }
+
+    @Test
+    void requestsOfAnybodyAreHeard() {
+        assertThat(acknowledgements.counts(
+                new Message.VoteRequest(2, 1, 6, new EntryId(5, 100), false), lost(TOKEN)))
+                .isTrue();
+    }
+}
