@@ -232,7 +232,7 @@ public final class EtcdServer implements AutoCloseable {
         own(data);
         DataDirectory.Identity identity = data.identity();
         Path directory = config.dataDir().resolve("member");
-        Quarantine quarantine = Quarantine.open(directory, config.walDir());
+        Quarantine quarantine = new Quarantine(directory, config.walDir());
         StateRepair repair = new StateRepair(identity, config.corruption().rebuild(), quarantine,
                 corruptGuard, ending);
         StateRoom room = new StateRoom(
@@ -256,14 +256,17 @@ public final class EtcdServer implements AutoCloseable {
         WatchHub hub = WatchHub.attach(store, watchLoop, WatchLimits.DEFAULT);
         store.listen(metrics.store().counting(hub));
         CorruptionChecker corruption = new CorruptionChecker(config.corruption(),
-                identity.memberId(), quarantine::isUnproven, repair::named);
+                identity.memberId(), () -> quarantine.step() == Quarantine.Step.UNPROVEN,
+                repair::named);
         AppliedEffects effects = new AppliedEffects(store, loops::applyLoop,
                 config.compactionPace(), leases, corruption,
                 metrics.store(), loops.clock());
         Applier applier = new Applier(store, members(identity), effects, auth);
-        RaftNode<ApplyResult> node = host.start(group(peerUrls, quarantine.isUnderWay()
-                ? GroupStart.JOIN
-                : start()), new TimedMachine<>(applier,
+        RaftNode<ApplyResult> node = host.start(group(peerUrls,
+                quarantine.step() == Quarantine.Step.NONE
+                        ? start()
+                        : GroupStart.JOIN),
+                new TimedMachine<>(applier,
                         loops.clock(), config.warningApplyDuration(), metrics.machine()));
         room.attach(node);
         LocalMember started = new LocalMember(config, identity.clusterId(), identity.memberId(),

@@ -9,76 +9,59 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces data of this member that is damaged or differs from the other members'. There are three cases:
- * <ul>
- * <li>The state differs from the other members' state. The member sets all its data aside, as if it had lost its disk. The other members
- * repair it like any member that lost data (ADR 5). It serves nothing until its hash equals theirs.
- * <li>The other members have continued without this one. It sets all its data aside, too, and joins them.
- * <li>The state cannot be read. The member sets only the state aside. It rebuilds the state from its own snapshots and log if they suffice,
- * and otherwise from the other members.
- * </ul>
+ * Sets data aside that this member cannot go on with. The member then recovers like any other that lost data (docs/recovery.md). The file
+ * {@code member/rebuild} records the step: after a crash at any point, the next start repeats it. Thread-safe.
  *
- * <p>The file {@code member/rebuild}, which has a copy, records the current step. After a crash at any point, the next start repeats that
- * step. Thread-safe.
+ * <pre>
+ * step       recorded when                        a start sets aside  next step
+ * DAMAGED    the state cannot be read             the state           REBUILDS
+ * LEFT       the others went on without this one  state and log       REBUILDS
+ * DIFFERS    the state differs from the others'   state and log       UNPROVEN
+ * REBUILDS                                                            NONE, at a start whose state has this member
+ * UNPROVEN                                                            NONE, once the hash equals the others'
+ * </pre>
  */
 final class Quarantine {
     private static final Logger LOGGER = LoggerFactory.getLogger(Quarantine.class);
     private static final String FILE = "rebuild";
-    private static final String DATABASE = "db";
-    private static final String ASIDE = ".corrupt";
 
-    /** The steps, as the file records them. */
-    private enum Step {
-        ALL_REQUESTED("jangada-rebuild 1 wanted"), ALL_SET_ASIDE(
-                "jangada-rebuild 1 under way"), STATE_REQUESTED(
-                        "jangada-rebuild 1 state wanted"), STATE_SET_ASIDE(
-                                "jangada-rebuild 1 state under way"), JOIN_REQUESTED(
-                                        "jangada-rebuild 1 join wanted");
+    /** See the table above. */
+    enum Step {
+        NONE(""), DAMAGED("state wanted"), LEFT("join wanted"), DIFFERS("wanted"), REBUILDS(
+                "state under way"), UNPROVEN("under way");
 
+        /** The first line of the file. */
         private final String line;
 
-        Step(String line) {
-            this.line = line;
+        Step(String words) {
+            line = "jangada-rebuild 1 " + words;
         }
     }
 
     private final Path directory;
-    private final Path walDirectory;
     private final TwinFile file;
-    /** Written at each step; read by any thread. */
-    private volatile @Nullable Content content;
-
-    private Quarantine(Path directory, Path walDirectory) {
-        this.directory = directory;
-        this.walDirectory = walDirectory;
-        this.file = new TwinFile(directory, FILE);
-    }
+    /* Written at each step, the step last; read by any thread. */
+    private volatile Map<Long, List<String>> peerUrls = Map.of();
+    private volatile Step step = Step.NONE;
 
     /**
      * Carries out the recorded step in {@code directory}. The caller has locked the directory and not yet opened anything in it.
      *
      * @throws IOException if the disk fails, or the file is damaged
      */
-    static Quarantine open(Path directory, Path walDirectory) throws IOException {
-        Quarantine quarantine = new Quarantine(directory, walDirectory);
-        Content found = quarantine.read();
-        quarantine.content = found;
-        if (found != null && found.step == Step.ALL_REQUESTED) {
-            quarantine.setAllAside();
-            quarantine.write(Step.ALL_SET_ASIDE, found.peerUrls);
-        } else if (found != null && found.step == Step.JOIN_REQUESTED) {
-            quarantine.setAllAside();
-            quarantine.write(Step.STATE_SET_ASIDE, found.peerUrls);
-        } else if (found != null && found.step == Step.STATE_REQUESTED) {
-            quarantine.setStateAside(found.peerUrls);
+    Quarantine(Path directory, Path walDirectory) throws IOException {
+        this.directory = directory;
+        file = new TwinFile(directory, FILE);
+        if (file.exists()) {
+            read();
+            carryOut(walDirectory);
         }
-        return quarantine;
     }
 
     /** Whether the data in {@code directory} must be rebuilt, or is being rebuilt. Changes nothing. */
@@ -86,121 +69,71 @@ final class Quarantine {
         return new TwinFile(directory, FILE).exists();
     }
 
-    /**
-     * The content of the file.
-     *
-     * @param peerUrls of all members, when the data was set aside
-     */
-    private record Content(Step step, Map<Long, List<String>> peerUrls) {
-        Content {
-            peerUrls = Map.copyOf(peerUrls);
-        }
+    Step step() {
+        return step;
     }
 
-    /** Whether the state came or comes from the other members, and its hash has not been compared yet. */
-    boolean isUnproven() {
-        Content present = content;
-        return present != null && present.step == Step.ALL_SET_ASIDE;
-    }
-
-    /** Whether data was set aside and is not yet replaced. */
-    boolean isUnderWay() {
-        return content != null;
-    }
-
-    /** The peer URLs of all members, by ID, when the data was set aside; empty if it was not. */
+    /** The peer URLs of the members to ask, by ID; empty in the step NONE. */
     Map<Long, List<String>> peerUrls() {
-        Content present = content;
-        return present == null ? Map.of() : present.peerUrls;
+        return peerUrls;
     }
 
-    /**
-     * Makes the next start set all data aside, and continue like a member that lost its disk.
-     *
-     * @param peerUrls of all members, by ID: the next start asks them
-     */
-    void request(Map<Long, List<String>> peerUrls) throws IOException {
-        write(Step.ALL_REQUESTED, peerUrls);
-    }
-
-    /**
-     * Makes the next start set all data aside, and join the other members, whose state is correct.
-     *
-     * @param peerUrls of this member and of one that the next start asks, by ID
-     */
-    void requestJoin(Map<Long, List<String>> peerUrls) throws IOException {
-        write(Step.JOIN_REQUESTED, peerUrls);
-    }
-
-    /**
-     * Makes the next start set the state aside; if the state is unproven, all data.
-     *
-     * @param peerUrls of all members, by ID: the next start asks them
-     */
-    void requestState(Map<Long, List<String>> peerUrls) throws IOException {
-        write(isUnproven() ? Step.ALL_REQUESTED : Step.STATE_REQUESTED, peerUrls);
-    }
-
-    /**
-     * Sets the state aside. The state must not be open.
-     *
-     * @param peerUrls of all members, by ID: this member asks them
-     */
-    void setStateAside(Map<Long, List<String>> peerUrls) throws IOException {
-        setAside(DATABASE);
-        LOGGER.warn("the state is set aside and will be rebuilt from snapshots and log, here or on"
-                + " other members directory={}", directory);
-        write(isUnproven() ? Step.ALL_SET_ASIDE : Step.STATE_SET_ASIDE, peerUrls);
+    /** Records {@code next}, and the peer URLs of the members to ask. */
+    void record(Step next, Map<Long, List<String>> urls) throws IOException {
+        StringBuilder text = new StringBuilder(next.line).append('\n');
+        new TreeMap<>(urls).forEach((id, own) -> text.append(Long.toHexString(id)).append(' ')
+                .append(String.join(",", own)).append('\n'));
+        file.write(text.toString());
+        peerUrls = Map.copyOf(urls);
+        step = next;
     }
 
     /** The data that was set aside is replaced. */
     void end() throws IOException {
-        content = null;
+        step = Step.NONE;
+        peerUrls = Map.of();
         file.delete();
     }
 
-    private void setAllAside() throws IOException {
-        setAside(DATABASE);
-        setAside("snap");
-        int segments = Files.isDirectory(walDirectory)
-                ? Wal.setAside(new FileDisk(), walDirectory)
-                : 0;
-        LOGGER.warn("state and log are set aside, the other members will rebuild this one"
-                + " directory={} segments={}", directory, segments);
+    private void carryOut(Path walDirectory) throws IOException {
+        if (step == Step.DAMAGED) {
+            setStateAside(peerUrls);
+        } else if (step == Step.LEFT || step == Step.DIFFERS) {
+            setAside("db");
+            setAside("snap");
+            int segments = Files.isDirectory(walDirectory)
+                    ? Wal.setAside(new FileDisk(), walDirectory)
+                    : 0;
+            LOGGER.warn("state and log are set aside, the other members will rebuild this one"
+                    + " directory={} segments={}", directory, segments);
+            record(step == Step.LEFT ? Step.REBUILDS : Step.UNPROVEN, peerUrls);
+        }
+    }
+
+    /** Sets the state aside at once. It must not be open. */
+    void setStateAside(Map<Long, List<String>> urls) throws IOException {
+        setAside("db");
+        LOGGER.warn("the state is set aside and will be rebuilt from snapshots and log, here or on"
+                + " other members directory={}", directory);
+        record(step == Step.UNPROVEN ? step : Step.REBUILDS, urls);
     }
 
     private void setAside(String name) throws IOException {
-        Path present = directory.resolve(name);
-        if (new FileDisk().exists(present)) {
-            DirectoryMove.replace(present, directory.resolve(name + ASIDE));
+        if (new FileDisk().exists(directory.resolve(name))) {
+            DirectoryMove.replace(directory.resolve(name), directory.resolve(name + ".corrupt"));
         }
     }
 
-    private void write(Step step, Map<Long, List<String>> peerUrls) throws IOException {
-        StringBuilder text = new StringBuilder(step.line).append('\n');
-        new TreeMap<>(peerUrls).forEach((id, urls) -> text.append(Long.toHexString(id))
-                .append(' ').append(String.join(",", urls)).append('\n'));
-        file.write(text.toString());
-        content = new Content(step, peerUrls);
-    }
-
-    private @Nullable Content read() throws IOException {
-        if (!file.exists()) {
-            return null;
-        }
+    private void read() throws IOException {
         String text = file.read().orElseThrow(
                 () -> new IOException(file.path() + " is damaged, and so is its copy"));
         List<String> lines = text.lines().toList();
-        Step step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst()))
-                .findAny().orElseThrow(() -> new IOException(file.path() + " says \""
-                        + lines.getFirst() + "\", which this program does not know: start the"
-                        + " version that wrote it"));
-        Map<Long, List<String>> peerUrls = new TreeMap<>();
-        for (String line : lines.subList(1, lines.size())) {
-            String[] parts = line.split(" ", 2);
-            peerUrls.put(Long.parseUnsignedLong(parts[0], 16), List.of(parts[1].split(",", -1)));
-        }
+        step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()
+                .orElseThrow(() -> new IOException(file.path() + " says \"" + lines.getFirst()
+                        + "\", which this program does not know: start the version that wrote it"));
+        peerUrls = lines.stream().skip(1).map(line -> line.split(" ", 2))
+                .collect(Collectors.toUnmodifiableMap(parts -> Long.parseUnsignedLong(parts[0], 16),
+                        parts -> List.of(parts[1].split(",", -1))));
         file.mend(text);
-        return new Content(step, peerUrls);
     }
 }

@@ -10,6 +10,7 @@ import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
+import io.jangada.server.Quarantine.Step;
 import io.jangada.server.apply.Members;
 import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.wal.WalCorruptException;
@@ -25,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs a member whose state or log cannot be read, or whose state differs from the other members'. The member stops serving that state,
- * and gets the other members' state. {@link Quarantine} describes how. Each method names its thread.
+ * Decides when a member gives up its state or its log, and restarts to get the other members': see {@link Quarantine}. A member that is
+ * alone gives up nothing. Each method names its thread.
  */
 final class StateRepair {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
@@ -44,8 +45,6 @@ final class StateRepair {
     private volatile @Nullable MvccStore store;
 
     /**
-     * The repair of a member that starts.
-     *
      * @param rebuilds whether the member gets the other members' state after a CORRUPT alarm
      * @param guard stops the member from serving in the meantime
      */
@@ -79,7 +78,7 @@ final class StateRepair {
             quarantine.setStateAside(earlierPeerUrls());
             opened = openOnce(backend);
         }
-        if (quarantine.isUnderWay() && !quarantine.isUnproven()
+        if (quarantine.step() == Step.REBUILDS
                 && storedPeerUrls(opened).containsKey(identity.memberId())) {
             quarantine.end();
         }
@@ -106,21 +105,15 @@ final class StateRepair {
     private MvccStore openOnce(
             Function<Consumer<CorruptBackendException>, Backend> backend) {
         Backend rows = backend.apply(this::unreadable);
-        boolean opened = false;
         try {
-            MvccStore whole = MvccStore.open(rows);
-            opened = true;
-            return whole;
-        } finally {
-            if (!opened) {
-                rows.close();
-            }
+            return MvccStore.open(rows);
+        } catch (RuntimeException failed) {
+            rows.close();
+            throw failed;
         }
     }
 
-    /**
-     * The peer URLs of all members, by ID: the current ones in the store if there are any, otherwise those from the start of the cluster.
-     */
+    /** The peer URLs of all members, by ID: the current ones in the store if there are any, otherwise earlier ones. */
     Map<Long, List<String>> peerUrls() {
         MvccStore present = store;
         Map<Long, List<String>> stored = present == null ? Map.of() : storedPeerUrls(present);
@@ -161,12 +154,8 @@ final class StateRepair {
             ending.failed(found);
             return;
         }
-        try {
-            quarantine.requestState(peerUrls);
-            ending.leave(RebuildNeededException.unreadable(identity.memberId(), found));
-        } catch (IOException unwritable) {
-            ending.failed(new UncheckedIOException(unwritable));
-        }
+        restart(quarantine.step() == Step.UNPROVEN ? Step.DIFFERS : Step.DAMAGED, peerUrls,
+                RebuildNeededException.unreadable(identity.memberId(), found));
     }
 
     /**
@@ -175,20 +164,16 @@ final class StateRepair {
      */
     void named(boolean corrupt) {
         guard.set(corrupt);
-        try {
-            if (!corrupt && wasNamed && quarantine.isUnproven()) {
+        if (!corrupt && wasNamed && quarantine.step() == Step.UNPROVEN) {
+            try {
                 quarantine.end();
-                LOGGER.info("rebuilt from the other members member={}",
-                        Long.toHexString(identity.memberId()));
-            } else if (corrupt && rebuilds && !quarantine.isUnderWay()) {
-                Map<Long, List<String>> peerUrls = peerUrls();
-                if (peerUrls.size() > 1) {
-                    quarantine.request(peerUrls);
-                    ending.leave(RebuildNeededException.differs(identity.memberId()));
-                }
+            } catch (IOException unwritable) {
+                throw new UncheckedIOException(unwritable);
             }
-        } catch (IOException unwritable) {
-            throw new UncheckedIOException(unwritable);
+            LOGGER.info("rebuilt from the other members member={}",
+                    Long.toHexString(identity.memberId()));
+        } else if (corrupt && rebuilds && quarantine.step() == Step.NONE && peerUrls().size() > 1) {
+            restart(Step.DIFFERS, peerUrls(), RebuildNeededException.differs(identity.memberId()));
         }
         wasNamed = corrupt;
     }
@@ -204,10 +189,15 @@ final class StateRepair {
         String scheme = own.stream().anyMatch(url -> url.startsWith("https:"))
                 ? "https://"
                 : "http://";
+        restart(Step.LEFT, Map.of(identity.memberId(), own, left.leader().id(),
+                left.leader().addresses().stream().map(at -> scheme + at).toList()),
+                RebuildNeededException.leftBehind(identity.memberId(), left));
+    }
+
+    private void restart(Step step, Map<Long, List<String>> peerUrls, RebuildNeededException why) {
         try {
-            quarantine.requestJoin(Map.of(identity.memberId(), own, left.leader().id(),
-                    left.leader().addresses().stream().map(at -> scheme + at).toList()));
-            ending.leave(RebuildNeededException.leftBehind(identity.memberId(), left));
+            quarantine.record(step, peerUrls);
+            ending.leave(why);
         } catch (IOException unwritable) {
             ending.failed(new UncheckedIOException(unwritable));
         }
