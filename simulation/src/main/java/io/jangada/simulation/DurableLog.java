@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
@@ -21,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param hardState the last hard state
  * @param begin the entry before the first one of the log
  * @param entries the entries of the log
+ * @param changes the indexes of its changes of membership
  */
-record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries) {
+record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, List<Long> changes) {
 
     private static final DurableLog EMPTY = new DurableLog(HardState.EMPTY, EntryId.ZERO,
-            List.of());
+            List.of(), List.of());
 
     DurableLog {
         entries = List.copyOf(entries);
+        changes = List.copyOf(changes);
     }
 
     /** Reads the log in {@code directory}. Returns nothing if the log is damaged or unreadable. */
@@ -51,8 +54,17 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries) {
         List<Entry> entries = found.entries();
         boolean ends = !entries.isEmpty()
                 && entries.getFirst().term() < found.mark().id().term();
+        List<Entry> kept = ends ? List.of() : entries;
         return new DurableLog(found.hardState(), found.mark().id(),
-                ends ? List.of() : entries.stream().map(Entry::id).toList());
+                kept.stream().map(Entry::id).toList(),
+                kept.stream().filter(entry -> entry.type() != EntryType.NORMAL).map(Entry::index)
+                        .toList());
+    }
+
+    /** The changes of membership that a member with this log, and a state up to {@code applied}, does not know to be committed. */
+    List<Long> openChanges(long applied) {
+        return changes.stream().filter(index -> index > Math.max(hardState.commit(), applied))
+                .toList();
     }
 
     /** Returns the last entry, or the one before the log if the log is empty. */

@@ -54,6 +54,8 @@ final class Invariants {
     /** For each member whose disk lost data, the highest entry that it had acknowledged. */
     private final Map<Long, EntryId> lost = new HashMap<>();
     private final Set<Long> relapsed = new HashSet<>();
+    /** For each member that is starting, the log that it has found. */
+    private final Map<Long, DurableLog> starting = new HashMap<>();
     private final Commits commits = new Commits();
     private final MessageChecks messageChecks;
     private long appliedMax;
@@ -301,6 +303,7 @@ final class Invariants {
             messageChecks.recovered(member, log);
             messageChecks.oldPromises().found(member, Optional.of(log));
         });
+        starting.put(member, log);
         EntryId before = lost.remove(member);
         boolean knows = relapsed.remove(member) || log.isEmpty();
         if (before != null && knows && log.lacks(before)) {
@@ -324,6 +327,7 @@ final class Invariants {
 
     /** {@code member} starts with an unreadable log. */
     void unreadable(long member) {
+        starting.remove(member);
         messageChecks.oldPromises().found(member, Optional.empty());
         if (!lost.containsKey(member)) {
             throw broken("an intact log is readable", "member " + member
@@ -334,6 +338,13 @@ final class Invariants {
 
     /** The state machine of {@code member} starts with the state {@code at}. */
     void began(long member, AppliedState at) {
+        DurableLog log = starting.remove(member);
+        /* Quorums of configurations that are two changes apart need not overlap (Raft thesis 4.1). */
+        if (log != null && log.openChanges(at.index()).size() > 1) {
+            throw broken("a member is at most one change behind its log", "member " + member
+                    + " finds changes at " + log.openChanges(at.index()) + " and "
+                    + log.hardState());
+        }
         applied.put(member, at.index());
         messageChecks.holds(member, at.index());
         if (at.index() > 0) {

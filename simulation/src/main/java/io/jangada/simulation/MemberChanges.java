@@ -15,11 +15,15 @@ import java.util.concurrent.CompletableFuture;
 final class MemberChanges {
     private static final int MEMBERS_MAX = 9;
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
+    private static final Duration SLOW_FORCE = Duration.ofMillis(50);
+    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final int LOOKS_MAX = 100;
 
     private final World world;
     private final Chance chance;
     private long lastId;
     private int open;
+    private boolean over;
 
     MemberChanges(World world, Chance chance) {
         this.world = world;
@@ -59,6 +63,12 @@ final class MemberChanges {
     void change() {
         world.leader().ifPresent(leader -> {
             Membership membership = leader.node().membership();
+            List<Long> voters = leader.node().status().confState().voters();
+            if (voters.size() == 2 && world.scenario().faults().contains(Fault.CRASH)
+                    && chance.once(2)) {
+                removeAndCrash(leader, voters.get(voters.getFirst() == leader.id() ? 1 : 0));
+                return;
+            }
             Seat other = chance.oneOf(world.present());
             switch (chance.between(0, 4)) {
                 case 0 -> {
@@ -88,6 +98,36 @@ final class MemberChanges {
                 }
             }
         });
+    }
+
+    /*
+     * 1. The leader of two removes the other one, and its disk is slow. 2. The other one hears that it is a learner, and gets an entry that
+     * the leader has yet to store. 3. The leader crashes, and forgets that the change is committed. It asks for a vote that it does not
+     * need, and does not get it (etcd-io/etcd#12359).
+     */
+    private void removeAndCrash(SimulatedMember leader, long other) {
+        world.forcesTake(leader.id(), SLOW_FORCE);
+        told(Marks.Change.REMOVE, "remove " + other, leader.node().membership().remove(other));
+        crashOnceLearner(leader.id(), other, LOOKS_MAX);
+    }
+
+    private void crashOnceLearner(long leader, long other, int looks) {
+        boolean isLearner = world.status(other)
+                .filter(status -> status.confState().learners().contains(other)).isPresent();
+        if (!isLearner && looks > 0) {
+            world.later(LOOK, () -> crashOnceLearner(leader, other, looks - 1));
+            return;
+        }
+        world.forcesTake(0, Duration.ZERO);
+        if (isLearner && !over) {
+            world.present().stream().filter(seat -> seat.id() == leader)
+                    .forEach(world::crashAndComeBack);
+        }
+    }
+
+    /** Causes no more crashes. */
+    void end() {
+        over = true;
     }
 
     /* Whether to replace a member that may be alive, as an operator would if it seemed dead. */

@@ -67,6 +67,7 @@ final class Nemesis {
         over = true;
         leaderFaults.end();
         upgrades.end();
+        changes.end();
         world.trace().tell("the world is at peace");
         world.wires().healForGood();
         world.forcesTake(0, Duration.ZERO);
