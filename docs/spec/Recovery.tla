@@ -1,218 +1,310 @@
 ------------------------------- MODULE Recovery -------------------------------
 (*
-How a member that lost something votes again, and why no committed entry is lost meanwhile (docs/adr/0005).
+Changes of membership, and members that lose data: docs/recovery.md says the same in words.
 
-A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, or put back to an older copy, does not
-remember all of its promises. So it must not make new ones before the leader has made it a learner, brought it up to date, and made it a
-voter again.
+A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, damaged or put back to an older copy does
+not remember all of its promises. It must make no new ones before the leader has made it a learner, and then a voter again.
 
-The rules, which the code has, too. Without any one of them TLC finds two leaders of a term, or a committed entry that is lost:
-  ask       After each start a member asks its peers which run of it they know. It votes once they have answered, and none knows a
-            run that its disk does not remember. (The program waits a moment for peers beyond a majority. Here, all answer in time.)
-  record    Before a peer answers, it writes down which run has asked.
-  abstain   A member that has lost something does not vote.
-  discount  What such a member acknowledges counts for nothing.
-  token     The change that makes it a voter again names the loss. An old change of the same kind does not end a new loss.
+As in etcd, a change of membership is in force on a member once that member has applied it. That may be late, and a crash may undo it.
 
-Each action reads one member and changes another, as a message does that arrives at once. Votes and acknowledgements count later, too,
-although their sender may have lost its disk since.
+The guards. Without any one of them TLC finds two leaders of a term, a committed entry that is lost, or a group that elects nobody:
+  ask       After each start a member is ASKING, and votes only once no peer knows a run that its disk does not remember.
+  record    A peer records the run before it answers.
+  damage    A member that finds its log damaged records a loss. It does not go on with the intact part.
+  abstain   A member in LOST_DATA does not vote.
+  discount  A leader does not count its acknowledgements while it is a voter.
+  token     Only the change that names this loss ends it. An old change of the same kind does not.
+  batch     A member writes new entries and the commit index that came with them at once.
+  tell      A candidate and the voters that it asks tell each other what is committed.
+
+What the model leaves out:
+  - An action reads one member and changes another, as a message does that arrives at once. A message that is lost is an action that does
+    not happen. Votes and acknowledgements still count after their sender has lost its disk.
+  - All running peers answer a member that asks. The program waits only a moment for those beyond a majority.
+  - An older copy is from an earlier run. The program also finds most copies from the same run, by the promises that peers remember.
+  - A change adds or takes one voter. There are no joint configurations and no snapshots, and no member begins a group alone.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
-    Members,    \* of the group
-    Nobody,     \* no member
+    Members,     \* voters and learners
+    Nobody,
+    Faults,      \* some of "crash", "wipe", "copy", "damage"
+    Guards,      \* those that hold
+    Calms,       \* whether the faults may end, for the property SomebodyLeads
     TermMax, LogMax, FaultsMax,
-    Rules       \* those that hold
+    ChangesMax   \* by an operator; those of a recovery do not count
 
-ASSUME Rules \subseteq {"ask", "abstain", "discount", "token", "record"}
-
-Max(S) == CHOOSE x \in S : \A y \in S : y <= x
-Min(a, b) == IF a < b THEN a ELSE b
+ASSUME Guards \subseteq {"ask", "record", "damage", "abstain", "discount", "token", "batch", "tell"}
 
 VARIABLES
     disk,       \* what is durable at each member
-    copy,       \* of a disk, made before its member was started last
-    phase,      \* "asks" which of its runs the peers know, "votes", or knows that it "lost" something
-    answered,   \* the peers that have answered
+    state,      \* ASKING, VOTING or LOST_DATA, as in the class VotingRight
+    applied,    \* the index of the last entry that each member has applied
     votes,      \* that a candidate has in its term
     leads,      \* whether a member leads its term
-    acked,      \* how far the log of each member matches, as the leader knows
-    committed,  \* the term of each entry that was ever committed, by index
-    runs,       \* how many runs were started
-    faults
+    acked,      \* how far the log of each member matches, as a leader knows
+    copy,       \* of a disk, made before its member was started last
+    calm,       \* empty while there are faults; then the members that run and are connected for good
+    faults, changes,
+    \* History, which no member reads:
+    committed,  \* the entries that were ever committed, by index
+    lostIn      \* the run that began with a member's last loss; 0 if it has had none
 
-vars == <<disk, copy, phase, answered, votes, leads, acked, committed, runs, faults>>
+volatile == <<state, applied, votes, leads, acked>>
+world == <<copy, calm, faults, lostIn>>
+vars == <<disk, volatile, world, changes, committed>>
 
-(* An entry sets the voters; most repeat what was before. The token names the loss that a promotion ends. *)
+Max(S) == CHOOSE x \in S : \A y \in S : y <= x
+Min(a, b) == IF a < b THEN a ELSE b
+Last(log) == log[Len(log)]
+IsMajority(S, V) == 2 * Cardinality(S \cap V) > Cardinality(V)
+IsUpToDate(one, other) ==
+    \/ Last(one).term > Last(other).term
+    \/ Last(one).term = Last(other).term /\ Len(one) >= Len(other)
+
+(* Each entry names the voters; the others are learners. An entry that ends a recovery has the token of the loss, else 0. *)
 Entry(term, voters, token) == [term |-> term, voters |-> voters, token |-> token]
 
-Blank == [term |-> 0, vote |-> Nobody, log |-> <<>>, commit |-> 0, runs |-> {}, loss |-> 0,
-          peers |-> [p \in Members |-> 0]]
-
-Voters(d) == IF d.commit = 0 THEN Members ELSE d.log[d.commit].voters
-IsMajority(S, V) == 2 * Cardinality(S \cap V) > Cardinality(V)
-LastTerm(log) == IF log = <<>> THEN 0 ELSE log[Len(log)].term
-IsUpToDate(one, other) ==
-    \/ LastTerm(one) > LastTerm(other)
-    \/ LastTerm(one) = LastTerm(other) /\ Len(one) >= Len(other)
+(* The first entry comes from a member's flags. Runs have numbers that no other run has, and the token of a loss is its run. *)
+Blank == [term |-> 1, vote |-> Nobody, log |-> <<Entry(1, Members, 0)>>, commit |-> 1,
+          runs |-> {}, hasLoss |-> FALSE, known |-> [p \in Members |-> 0]]
+NoCopy == [of |-> Nobody, disk |-> Blank]
+NoAcks == [p \in Members |-> 0]
 
 Run(m) == Max(disk[m].runs)
+Voters(m) == disk[m].log[applied[m]].voters
+Commit(m) == Max({applied[m], disk[m].commit})
+Running == IF calm = {} THEN Members ELSE calm
+Doubts(p, m) == disk[p].known[m] \notin disk[m].runs \cup {0}
+
+(* Whether the entries of the log up to the index end the present loss of m. *)
+Promotes(log, index, m) == \E i \in 1..index :
+    IF "token" \in Guards THEN log[i].token = Run(m) ELSE log[i].token # 0
+
 MayVote(m) ==
-    \/ phase[m] = "votes"
-    \/ phase[m] = "asks" /\ "ask" \notin Rules
-    \/ phase[m] = "lost" /\ "abstain" \notin Rules
-Counts(m) == phase[m] = "votes" \/ "discount" \notin Rules
+    \/ state[m] = "VOTING"
+    \/ state[m] = "ASKING" /\ "ask" \notin Guards
+    \/ state[m] = "LOST_DATA" /\ "abstain" \notin Guards
+MayCampaign(m) == MayVote(m) /\ ~leads[m] /\ applied[m] = Commit(m) /\ m \in Voters(m)
+Counts(l, m) ==
+    \/ state[m] = "VOTING"
+    \/ state[m] = "LOST_DATA" /\ (m \notin Voters(l) \/ Promotes(disk[l].log, applied[l], m) \/ "discount" \notin Guards)
 
-NoCopy == [of |-> Nobody, disk |-> Blank]
-
-(* One member leads, and has committed its first entry. *)
-First == <<Entry(1, Members, 0)>>
 Init ==
-    \E leader \in Members :
-    /\ disk = [m \in Members |-> [Blank EXCEPT !.term = 1, !.vote = leader, !.log = First, !.commit = 1,
-            !.runs = {1}, !.peers = [p \in Members |-> 1]]]
-    /\ copy = NoCopy
-    /\ phase = [m \in Members |-> "votes"]
-    /\ answered = [m \in Members |-> {}]
+    LET leader == CHOOSE m \in Members : TRUE IN
+    /\ disk = [m \in Members |-> [Blank EXCEPT !.vote = leader, !.runs = {1}, !.known = [p \in Members |-> 1]]]
+    /\ state = [m \in Members |-> "VOTING"]
+    /\ applied = [m \in Members |-> 1]
     /\ votes = [m \in Members |-> {}]
     /\ leads = [m \in Members |-> m = leader]
-    /\ acked = [m \in Members |-> [p \in Members |-> IF m = leader THEN 1 ELSE 0]]
-    /\ committed = <<1>>
-    /\ runs = 1
-    /\ faults = 0
+    /\ acked = [m \in Members |-> NoAcks]
+    /\ copy = NoCopy /\ calm = {} /\ faults = 0 /\ changes = 0
+    /\ committed = Blank.log
+    /\ lostIn = [m \in Members |-> 0]
 
 ------------------------------------------------------------------------------------------------------------------------------------------
 (* Raft *)
 
+Follow(m) ==
+    /\ votes' = [votes EXCEPT ![m] = {}]
+    /\ leads' = [leads EXCEPT ![m] = FALSE]
+
+Write(m, log, commit) == [disk[m] EXCEPT !.log = log, !.commit = IF "batch" \in Guards THEN commit ELSE @]
+
+Propose(l, voters, token) ==
+    /\ Len(disk[l].log) < LogMax
+    /\ disk' = [disk EXCEPT ![l] = Write(l, Append(@.log, Entry(@.term, voters, token)), Commit(l))]
+
 Campaign(m) ==
-    /\ MayVote(m) /\ m \in Voters(disk[m]) /\ ~leads[m] /\ disk[m].term < TermMax
+    /\ MayCampaign(m) /\ disk[m].term < TermMax
     /\ disk' = [disk EXCEPT ![m].term = @ + 1, ![m].vote = m]
     /\ votes' = [votes EXCEPT ![m] = {m}]
-    /\ UNCHANGED <<copy, phase, answered, leads, acked, committed, runs, faults>>
+    /\ UNCHANGED <<state, applied, leads, acked, world, changes, committed>>
 
 Vote(m, c) ==
-    LET t == disk[c].term IN
-    /\ m # c /\ MayVote(m) /\ votes[c] # {} /\ ~leads[c] /\ m \notin votes[c]
-    /\ \/ disk[m].term < t
-       \/ disk[m].term = t /\ disk[m].vote = Nobody
+    /\ MayVote(m) /\ votes[c] # {} /\ m \in Voters(c) \ votes[c]
+    /\ \/ disk[m].term < disk[c].term
+       \/ disk[m].term = disk[c].term /\ disk[m].vote = Nobody
     /\ IsUpToDate(disk[c].log, disk[m].log)
-    /\ disk' = [disk EXCEPT ![m].term = t, ![m].vote = c]
+    /\ disk' = [disk EXCEPT ![m].term = disk[c].term, ![m].vote = c]
     /\ votes' = [votes EXCEPT ![c] = @ \cup {m}, ![m] = {}]
     /\ leads' = [leads EXCEPT ![m] = FALSE]
-    /\ UNCHANGED <<copy, phase, answered, acked, committed, runs, faults>>
+    /\ acked' = [acked EXCEPT ![m] = NoAcks]
+    /\ UNCHANGED <<state, applied, world, changes, committed>>
 
 Win(m) ==
-    /\ ~leads[m] /\ IsMajority(votes[m], Voters(disk[m])) /\ Len(disk[m].log) < LogMax
+    /\ IsMajority(votes[m], Voters(m))
+    /\ Propose(m, Last(disk[m].log).voters, 0)
     /\ leads' = [leads EXCEPT ![m] = TRUE]
-    /\ disk' = [disk EXCEPT ![m].log = Append(@, Entry(disk[m].term,
-            IF @ = <<>> THEN Members ELSE @[Len(@)].voters, 0))]
-    /\ acked' = [acked EXCEPT ![m] = [p \in Members |-> IF p = m THEN Len(disk[m].log) + 1 ELSE 0]]
-    /\ UNCHANGED <<copy, phase, answered, votes, committed, runs, faults>>
+    /\ votes' = [votes EXCEPT ![m] = {}]
+    /\ UNCHANGED <<state, applied, acked, world, changes, committed>>
 
-(* The follower takes the leader's log, and answers. *)
+(* The follower takes the leader's log and commit index, and answers. It applies the entries later. *)
 Replicate(l, m) ==
-    LET t == disk[l].term
+    LET term == disk[l].term
         log == disk[l].log
-        own == disk[m]
-        commit == Max({own.commit, Min(disk[l].commit, Len(log))})
-        \* It has applied the promotion that names its loss.
-        repaired == phase[m] = "lost" /\ \E i \in 1..commit :
-            /\ log[i].token # 0
-            /\ "token" \in Rules => log[i].token = own.loss
-            /\ m \in log[i].voters IN
-    /\ l # m /\ leads[l] /\ own.term <= t
-    /\ \/ own.term < t \/ own.log # log \/ own.commit # commit \/ acked[l][m] # Len(log)
-    /\ disk' = [disk EXCEPT ![m].term = t, ![m].log = log, ![m].commit = commit,
-            ![m].vote = IF own.term < t THEN Nobody ELSE @,
-            ![m].loss = IF repaired THEN 0 ELSE @]
-    /\ phase' = [phase EXCEPT ![m] = IF repaired THEN "votes" ELSE @]
-    /\ acked' = [acked EXCEPT ![l][m] = IF Counts(m) \/ repaired THEN Len(log) ELSE @]
-    /\ votes' = [votes EXCEPT ![m] = {}]
-    /\ leads' = [leads EXCEPT ![m] = FALSE]
-    /\ UNCHANGED <<copy, answered, committed, runs, faults>>
+        commit == Max({Commit(m), Commit(l)})
+        written == IF log = disk[m].log THEN [disk[m] EXCEPT !.commit = commit] ELSE Write(m, log, commit) IN
+    /\ l # m /\ leads[l] /\ disk[m].term <= term /\ Commit(m) <= Len(log)
+    /\ disk' = [disk EXCEPT ![m] = [written EXCEPT !.term = term, !.vote = IF disk[m].term < term THEN Nobody ELSE @]]
+    /\ acked' = [acked EXCEPT ![m] = NoAcks, ![l][m] = IF Counts(l, m) THEN Len(log) ELSE @]
+    /\ Follow(m)
+    /\ UNCHANGED <<state, applied, world, changes, committed>>
 
-Commit(l) ==
-    LET d == disk[l] IN
-    \E i \in (d.commit + 1)..Len(d.log) :
-        /\ leads[l] /\ d.log[i].term = d.term
-        /\ IsMajority({m \in Members : acked[l][m] >= i}, Voters(d))
-        /\ disk' = [disk EXCEPT ![l].commit = i]
-        /\ committed' = committed \o [k \in 1..(IF i > Len(committed) THEN i - Len(committed) ELSE 0)
-                |-> d.log[Len(committed) + k].term]
-        /\ UNCHANGED <<copy, phase, answered, votes, leads, acked, runs, faults>>
+(* The leader commits by the voters that it has applied, and applies at once. Its disk has the commit index only with its next entry. *)
+Advance(l) == \E i \in (applied[l] + 1)..Len(disk[l].log) :
+    LET log == disk[l].log
+        stays == l \in log[i].voters IN
+    /\ leads[l] /\ log[i].term = disk[l].term
+    /\ IsMajority({l} \cup {m \in Members : acked[l][m] >= i}, Voters(l))
+    /\ applied' = [applied EXCEPT ![l] = i]
+    /\ committed' = committed \o SubSeq(log, Len(committed) + 1, i)
+    /\ leads' = [leads EXCEPT ![l] = stays]
+    /\ acked' = [acked EXCEPT ![l] = IF stays THEN @ ELSE NoAcks]
+    /\ UNCHANGED <<disk, state, votes, world, changes>>
 
-------------------------------------------------------------------------------------------------------------------------------------------
-(* Faults *)
+Apply(m) ==
+    LET recovers == state[m] = "LOST_DATA" /\ Promotes(disk[m].log, disk[m].commit, m) IN
+    /\ applied[m] < disk[m].commit
+    /\ applied' = [applied EXCEPT ![m] = disk[m].commit]
+    /\ disk' = [disk EXCEPT ![m].hasLoss = @ /\ ~recovers]
+    /\ state' = [state EXCEPT ![m] = IF recovers THEN "VOTING" ELSE @]
+    /\ UNCHANGED <<votes, leads, acked, world, changes, committed>>
 
-Start(m, d) ==
-    /\ faults < FaultsMax
-    /\ faults' = faults + 1
-    /\ runs' = runs + 1
-    /\ disk' = [disk EXCEPT ![m] = [d EXCEPT !.runs = @ \cup {runs + 1}]]
-    /\ phase' = [phase EXCEPT ![m] = IF d.loss = 0 THEN "asks" ELSE "lost"]
-    /\ answered' = [answered EXCEPT ![m] = {}]
-    /\ votes' = [votes EXCEPT ![m] = {}]
-    /\ leads' = [leads EXCEPT ![m] = FALSE]
-    /\ UNCHANGED <<acked, committed>>
+(* In a vote or a pre-vote, granted or not, m hears from p what is committed. A candidate that learns something begins anew. *)
+Tell(p, m) ==
+    LET i == Min(Commit(p), Len(disk[m].log)) IN
+    /\ "tell" \in Guards /\ ~leads[m]
+    /\ \/ MayCampaign(m) /\ p \in Voters(m)
+       \/ MayCampaign(p) /\ m \in Voters(p)
+    /\ i > Commit(m) /\ disk[m].log[i].term = disk[p].log[i].term
+    /\ disk' = [disk EXCEPT ![m].commit = i]
+    /\ Follow(m)
+    /\ UNCHANGED <<state, applied, acked, world, changes, committed>>
 
-(* Data is lost at one member at a time: if a majority has lost its disks, nobody remembers what it promised. *)
-OthersHaveAll(m) == \A p \in Members \ {m} : phase[p] = "votes"
+(* One change at a time, and none before the leader has committed in its term (Raft thesis 4.1). *)
+MayChange(l) == leads[l] /\ applied[l] = Len(disk[l].log)
 
-Wipe(m) == OthersHaveAll(m) /\ Start(m, Blank) /\ UNCHANGED copy
-Restart(m) == Start(m, disk[m]) /\ copy' = [of |-> m, disk |-> disk[m]]
-
-(* The disk is put back to what it was before the present run. A copy that was made since would not be found for certain: see ADR 5. *)
-RollBack(m) == OthersHaveAll(m) /\ copy.of = m /\ Start(m, copy.disk) /\ UNCHANGED copy
+Change(l, m) ==
+    /\ MayChange(l) /\ changes < ChangesMax /\ Voters(l) # {m}
+    /\ Propose(l, IF m \in Voters(l) THEN Voters(l) \ {m} ELSE Voters(l) \cup {m}, 0)
+    /\ changes' = changes + 1
+    /\ UNCHANGED <<volatile, world, committed>>
 
 ------------------------------------------------------------------------------------------------------------------------------------------
 (* Recovery *)
 
-(* The peer says which run of this member it knows. By its answer this run may begin to vote, so it writes the run down first. *)
-Ask(m, p) ==
-    LET known == disk[p].peers[m]
-        isLost == known # 0 /\ known \notin disk[m].runs
-        all == answered[m] \cup {p} IN
-    /\ m # p /\ phase[m] = "asks" /\ p \notin answered[m]
-    /\ IF isLost
-       THEN /\ disk' = [disk EXCEPT ![m].loss = Run(m), ![p].peers[m] = Run(m)]
-            /\ phase' = [phase EXCEPT ![m] = "lost"]
-            /\ UNCHANGED answered
-       ELSE /\ disk' = IF "record" \in Rules THEN [disk EXCEPT ![p].peers[m] = Run(m)] ELSE disk
-            /\ answered' = [answered EXCEPT ![m] = all]
-            /\ phase' = [phase EXCEPT ![m] = IF Voters(disk[m]) \subseteq all \cup {m} THEN "votes" ELSE @]
-    /\ UNCHANGED <<copy, votes, leads, acked, committed, runs, faults>>
+(* The peers say which run of m they know, and who votes: that may have changed while m was down. *)
+Ask(m) ==
+    LET peers == Running \ {m}
+        isLost == \E p \in peers : Doubts(p, m)
+        informed == {m} \cup {p \in peers : m \in Voters(p)}
+        newest == CHOOSE p \in informed : \A q \in informed : applied[q] <= applied[p] IN
+    /\ state[m] = "ASKING" /\ applied[m] = Commit(m)
+    /\ isLost \/ IsMajority(Running, Voters(newest))
+    /\ state' = [state EXCEPT ![m] = IF isLost THEN "LOST_DATA" ELSE "VOTING"]
+    /\ disk' = [p \in Members |->
+            IF p = m THEN [disk[m] EXCEPT !.hasLoss = isLost]
+            ELSE IF p \in peers /\ "record" \in Guards THEN [disk[p] EXCEPT !.known[m] = Run(m)]
+            ELSE disk[p]]
+    /\ UNCHANGED <<applied, votes, leads, acked, world, changes, committed>>
 
-(* One step of the leader for a member that has lost something: a learner first, a voter again once it has caught up. *)
-Help(l, m) ==
-    LET d == disk[l]
-        voters == d.log[Len(d.log)].voters IN
-    /\ l # m /\ leads[l] /\ phase[m] = "lost" /\ disk[m].loss # 0 /\ Len(d.log) < LogMax
-    /\ d.commit = Len(d.log) \* one change at a time (Raft thesis 4.1)
-    /\ disk' = [disk EXCEPT ![l].log = Append(@,
-            IF m \in voters
-            THEN Entry(d.term, voters \ {m}, 0)
-            ELSE Entry(d.term, voters \cup {m}, disk[m].loss))]
-    /\ m \notin voters => disk[m].log = d.log
-    /\ acked' = [acked EXCEPT ![l][l] = Len(d.log) + 1]
-    /\ UNCHANGED <<copy, phase, answered, votes, leads, committed, runs, faults>>
+(* The leader makes a member that has lost data a learner, and a voter again once it has caught up. *)
+Rejoin(l, m) ==
+    /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l # m /\ ~Promotes(disk[l].log, applied[l], m)
+    /\ IF m \in Voters(l)
+       THEN Propose(l, Voters(l) \ {m}, 0)
+       ELSE disk[m].log = disk[l].log /\ Propose(l, Voters(l) \cup {m}, Run(m))
+    /\ UNCHANGED <<volatile, world, changes, committed>>
 
-Next == \E m \in Members :
-    \/ Campaign(m) \/ Win(m) \/ Commit(m)
-    \/ Wipe(m) \/ Restart(m) \/ RollBack(m)
-    \/ \E p \in Members : Vote(m, p) \/ Replicate(p, m) \/ Ask(m, p) \/ Help(p, m)
+------------------------------------------------------------------------------------------------------------------------------------------
+(* Faults *)
 
-Spec == Init /\ [][Next]_vars
+(* The member starts on the disk d, and applies its log again. *)
+Start(m, d, loses) ==
+    LET run == faults + 2 IN
+    /\ faults < FaultsMax
+    /\ loses => \A p \in Members \ {m} : state[p] = "VOTING" \* one member at a time
+    /\ faults' = faults + 1
+    /\ lostIn' = [lostIn EXCEPT ![m] = IF loses THEN run ELSE @]
+    /\ disk' = [disk EXCEPT ![m] = [d EXCEPT !.runs = @ \cup {run}]]
+    /\ state' = [state EXCEPT ![m] = IF d.hasLoss THEN "LOST_DATA" ELSE "ASKING"]
+    /\ applied' = [applied EXCEPT ![m] = 1]
+    /\ acked' = [acked EXCEPT ![m] = NoAcks]
+    /\ Follow(m)
+    /\ UNCHANGED <<calm, changes, committed>>
+
+Crash(m) ==
+    /\ "crash" \in Faults /\ Start(m, disk[m], FALSE)
+    /\ copy' = IF "copy" \in Faults /\ faults + 1 < FaultsMax THEN [of |-> m, disk |-> disk[m]] ELSE NoCopy
+
+Wipe(m) == "wipe" \in Faults /\ Start(m, Blank, TRUE) /\ copy' = NoCopy
+
+(* A run that is still ASKING has promised nothing. *)
+RollBack(m) == copy.of = m /\ Start(m, copy.disk, state[m] # "ASKING") /\ copy' = NoCopy
+
+(* The log is gone, with the term and the vote. The record of the runs is intact, so no peer doubts this member. *)
+Damage(m) ==
+    /\ "damage" \in Faults /\ copy' = NoCopy
+    /\ Start(m, [Blank EXCEPT !.runs = disk[m].runs, !.known = disk[m].known,
+            !.hasLoss = disk[m].hasLoss \/ "damage" \in Guards], TRUE)
+
+------------------------------------------------------------------------------------------------------------------------------------------
+(* The faults end *)
+
+(*
+Some members run and are connected from now on, and nobody leads. Those of them that have lost nothing are a majority of the newest voters
+that any of them knows. A learner is not asked in an election, so its knowledge counts only if it was a voter before that change.
+*)
+Calm == \E S \in SUBSET Members :
+    LET intact == {m \in S : state[m] # "LOST_DATA" /\ \A p \in S : ~Doubts(p, m)}
+        heard == {m \in S : \E i \in {Commit(m), Max({1, Commit(m) - 1})} : m \in committed[i].voters} IN
+    /\ Calms /\ heard # {}
+    /\ IsMajority(intact, committed[Max({Commit(m) : m \in heard})].voters)
+    /\ calm' = S
+    /\ votes' = [m \in Members |-> {}] /\ leads' = [m \in Members |-> FALSE] /\ acked' = [m \in Members |-> NoAcks]
+    /\ disk' = [m \in Members |-> [disk[m] EXCEPT !.term = 1, !.vote = Nobody]] \* Elect takes a new term: these make no difference.
+    /\ UNCHANGED <<state, applied, copy, faults, lostIn, changes, committed>>
+
+(* With pre-votes and random timeouts, a member that a majority would vote for is elected in the end. *)
+Elect(m) ==
+    /\ MayCampaign(m)
+    /\ IsMajority({p \in calm : MayVote(p) /\ IsUpToDate(disk[m].log, disk[p].log)}, Voters(m))
+    /\ leads' = [leads EXCEPT ![m] = TRUE]
+    /\ UNCHANGED <<disk, state, applied, votes, acked, world, changes, committed>>
+
+Settle == \E m \in calm :
+    /\ \A p \in Members : ~leads[p]
+    /\ Apply(m) \/ Ask(m) \/ Elect(m) \/ \E p \in calm : Tell(p, m)
+
+Storm == \E m \in Members :
+    \/ Campaign(m) \/ Win(m) \/ Advance(m) \/ Apply(m) \/ Ask(m)
+    \/ Crash(m) \/ Wipe(m) \/ RollBack(m) \/ Damage(m)
+    \/ \E p \in Members : Vote(m, p) \/ Replicate(p, m) \/ Tell(p, m) \/ Change(p, m) \/ Rejoin(p, m)
+
+Next == Settle \/ (calm = {} /\ (Storm \/ Calm))
+
+Spec == Init /\ [][Next]_vars /\ WF_vars(Settle)
 
 ------------------------------------------------------------------------------------------------------------------------------------------
 (* Promises to users *)
 
 OneLeaderATerm == \A m, n \in Members : (leads[m] /\ leads[n] /\ disk[m].term = disk[n].term) => m = n
 
-(* An entry that was committed once is the only one that is ever committed at its index. *)
-NothingCommittedIsLost == \A m \in Members : \A i \in 1..Min(disk[m].commit, Len(committed)) :
-    disk[m].log[i].term = committed[i]
+(* No member commits another entry in the place of a committed one, and a leader has those of earlier terms. *)
+NothingCommittedIsLost == \A m \in Members : \A i \in 1..Len(committed) :
+    (i <= Commit(m) \/ (calm = {} /\ leads[m] /\ disk[m].term > Last(committed).term))
+        => i <= Len(disk[m].log) /\ disk[m].log[i] = committed[i]
 
-(* For TLC: members differ only by what they do. *)
+(* A member has lost promises until a change that was proposed for it since is committed. It adds no vote or voter's acknowledgement. *)
+HasLostPromises(m) == lostIn[m] # 0 /\ \A i \in 1..Len(committed) : committed[i].token < lostIn[m]
+LostPromisesCompleteNoQuorum == [][\A m, l \in Members : HasLostPromises(m) =>
+    /\ m \notin votes'[l] \ votes[l]
+    /\ m \in Voters(l) => acked'[l][m] <= acked[l][m]]_vars
+
+SomebodyLeads == (calm # {}) ~> (\E m \in calm : leads[m])
+
+(* For TLC: members differ only by what they do. It must not be used with SomebodyLeads. *)
 Symmetry == Permutations(Members)
 ================================================================================

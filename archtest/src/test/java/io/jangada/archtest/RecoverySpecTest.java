@@ -23,38 +23,86 @@ class RecoverySpecTest {
     private Path work;
 
     @Test
-    void noCommittedEntryIsLostWithADisk() throws Exception {
-        assertThat(check("", 1, 3)).contains(HOLDS);
+    void theSmallModelIsSafe() throws Exception {
+        assertThat(check(model("Recovery.cfg"))).contains(HOLDS);
+    }
+
+    @Test
+    void inTheSmallModelSomebodyLeads() throws Exception {
+        assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @CsvSource(delimiter = ';', textBlock = """
+            Recovery.cfg; LogMax = 4, FaultsMax = 2, ChangesMax = 0
+            Recovery.cfg; LogMax = 4, ChangesMax = 3, Faults = {"crash"}
+            Liveness.cfg; TermMax = 2, Faults = {"crash"}
+            """)
+    void largerModelsHold(String file, String bounds) throws Exception {
+        assertThat(check(with(model(file), bounds))).contains(HOLDS);
+    }
+
+    /** Each of these models is a part of one that holds with all guards. */
+    @ParameterizedTest
+    @Tag("thorough")
+    @CsvSource(delimiter = ';', textBlock = """
+            ask;      ChangesMax = 0;                                               OneLeaderATerm
+            record;   FaultsMax = 2, ChangesMax = 0;                                OneLeaderATerm
+            damage;   ChangesMax = 0;                                               OneLeaderATerm
+            abstain;  ChangesMax = 0;                                               OneLeaderATerm
+            discount; ChangesMax = 0;                                               NothingCommittedIsLost
+            token;    LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {"wipe"}; OneLeaderATerm
+            batch;    LogMax = 4, ChangesMax = 3, Faults = {"crash"};               NothingCommittedIsLost
+            """)
+    void withoutAGuardSomethingIsLost(String guard, String bounds, String broken) throws Exception {
+        /* Else TLC would stop at the first vote that must not count, before the damage is done. */
+        String model = model("Recovery.cfg").replace("PROPERTY LostPromisesCompleteNoQuorum", "");
+        assertThat(check(without(with(model, bounds), guard)))
+                .contains("Invariant " + broken + " is violated");
     }
 
     @Test
     @Tag("thorough")
-    void noCommittedEntryIsLostWithTwoDisks() throws Exception {
-        assertThat(check("", 2, 3)).contains(HOLDS);
+    void withoutAbstainingLostPromisesCompleteAQuorum() throws Exception {
+        assertThat(check(without(model("Recovery.cfg"), "abstain")))
+                .contains("LostPromisesCompleteNoQuorum is violated");
     }
 
-    /** Within these bounds the rule is missed. */
-    @ParameterizedTest
+    @Test
     @Tag("thorough")
-    @CsvSource({"ask, 1, 3", "record, 2, 3", "abstain, 1, 3", "discount, 1, 3", "token, 2, 4"})
-    void withoutAnyRuleSomethingIsLost(String rule, int faultsMax, int logMax) throws Exception {
-        assertThat(check(rule, faultsMax, logMax)).contains("is violated").doesNotContain(HOLDS);
+    void withoutTellingWhatIsCommittedNobodyLeads() throws Exception {
+        assertThat(check(without(model("Liveness.cfg"), "tell")))
+                .contains("Temporal properties were violated");
     }
 
-    /** What TLC says of the specification without {@code rule}. */
-    private String check(String rule, int faultsMax, int logMax) throws Exception {
-        Path spec = spec();
-        String config = Files.readString(spec.resolve("Recovery.cfg"))
-                .replace("FaultsMax = 1", "FaultsMax = " + faultsMax)
-                .replace("LogMax = 3", "LogMax = " + logMax)
-                .replaceAll("\"" + rule + "\",? ?", "").replace(", }", "}");
-        Files.writeString(work.resolve("Recovery.cfg"), config);
-        Files.copy(spec.resolve("Recovery.tla"), work.resolve("Recovery.tla"));
+    private static String model(String file) throws IOException {
+        return Files.readString(spec().resolve(file));
+    }
+
+    /** {@code model} with other values for some constants, such as "LogMax = 4, FaultsMax = 2". */
+    private static String with(String model, String constants) {
+        String changed = model;
+        for (String constant : constants.split(", ", -1)) {
+            changed = changed.replaceFirst(constant.substring(0, constant.indexOf('=')) + "=.*",
+                    constant);
+        }
+        return changed;
+    }
+
+    private static String without(String model, String guard) {
+        return model.replaceFirst("(Guards = .*)(, \"%1$s\"|\"%1$s\", )".formatted(guard), "$1");
+    }
+
+    /** What TLC says of the specification in {@code model}. */
+    private String check(String model) throws Exception {
+        Files.writeString(work.resolve("Recovery.cfg"), model);
+        Files.copy(spec().resolve("Recovery.tla"), work.resolve("Recovery.tla"));
         Path output = work.resolve("output");
         Process tlc = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseParallelGC", "-Xmx1g", "-Djava.io.tmpdir=" + work, "-cp", tools(),
-                "tlc2.TLC", "-workers", "auto", "Recovery").directory(work.toFile())
+                "tlc2.TLC", "-workers", "1", "Recovery").directory(work.toFile())
                 .redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
             tlc.waitFor();
