@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Damages a few sectors of the disk of a member that is down, at random places. For one thread. */
+/**
+ * Damages a few sectors of the disk of a member that is down, at random places. It reads only copies of the disk, because calls to the disk
+ * itself may be set to fail. For one thread.
+ */
 final class DiskDamage {
     private static final Path LOG = SimulatedMember.DIRECTORY.resolve("wal");
     private static final Path SNAPSHOTS = SimulatedMember.DIRECTORY.resolve("snap");
@@ -80,7 +83,7 @@ final class DiskDamage {
         Path path = chance.oneOf(files);
         boolean wantsOlder = chance.once(2);
         try {
-            if (wantsOlder && older.isPresent() && older.get().exists(path)) {
+            if (wantsOlder && older.isPresent() && older.get().copy().exists(path)) {
                 trace.tell(path + " is an older one again");
                 disk.putBack(path, older.get());
             } else {
@@ -132,8 +135,9 @@ final class DiskDamage {
     private static List<Path> files(MemoryDisk disk) {
         try {
             List<Path> files = new ArrayList<>();
+            MemoryDisk copy = disk.copy();
             for (Path directory : List.of(LOG, SNAPSHOTS)) {
-                disk.list(directory).forEach(name -> files.add(directory.resolve(name)));
+                copy.list(directory).forEach(name -> files.add(directory.resolve(name)));
             }
             return files;
         } catch (IOException impossible) {
@@ -159,7 +163,7 @@ final class DiskDamage {
     }
 
     private static long bytes(MemoryDisk disk, Path path) throws IOException {
-        try (DiskFile file = disk.open(path)) {
+        try (DiskFile file = disk.copy().open(path)) {
             return file.bytes();
         }
     }
@@ -169,7 +173,7 @@ final class DiskDamage {
      * consists of such repetitions.
      */
     private static long written(MemoryDisk disk, Path path) throws IOException {
-        try (DiskFile file = disk.open(path)) {
+        try (DiskFile file = disk.copy().open(path)) {
             ByteBuffer content = ByteBuffer.allocate((int) file.bytes());
             try {
                 file.read(content, 0);

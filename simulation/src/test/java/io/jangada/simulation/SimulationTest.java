@@ -66,6 +66,12 @@ class SimulationTest {
                 Duration.ofSeconds(60)));
     }
 
+    /** The simulator itself must not meet the failing calls that it has planned for a member. */
+    @Test
+    void aDiskIsDamagedWhileItsCallsFail() {
+        isKept(Scenario.of(195, EnumSet.allOf(Fault.class), Duration.ofSeconds(30)));
+    }
+
     /** A disk that cannot be read before anything is applied is a loss too: the member gets a new one. */
     @Test
     void aDiskThatIsBrokenBeforeTheFirstEntryIsReplaced() {
