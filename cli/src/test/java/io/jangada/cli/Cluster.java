@@ -87,9 +87,15 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a member that has been added to the cluster. */
     MemberProcess join(DemoMember.Address address) throws IOException {
+        return join(address, MemberProcess.JAVA_OPTIONS);
+    }
+
+    /** The same, with other options for the JVM. */
+    MemberProcess join(DemoMember.Address address, String javaOptions) throws IOException {
         addresses.add(address);
         MemberProcess joined = MemberProcess.of(address, addresses, folder,
                 List.of("--initial-cluster-state", "existing"), transport);
+        joined.environment("JANGADA_JAVA_OPTS", javaOptions);
         joined.start();
         members.add(joined);
         return joined;

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A member that runs as a real process of the built distribution, with a connection to it. */
 final class MemberProcess implements AutoCloseable {
+    /** Turns off the JVM's second compiler. Most tests end before its code would be worth the effort. */
+    static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
+
     private final List<String> command;
     private final Path log;
     private final String clientEndpoint;
@@ -33,9 +36,8 @@ final class MemberProcess implements AutoCloseable {
     private int openFilesMax;
 
     private final Transport transport;
-    /** Turns off the JVM's second compiler. Most tests end before its code would be worth the effort. */
     private final Map<String, String> environment = new HashMap<>(
-            Map.of("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1"));
+            Map.of("JANGADA_JAVA_OPTS", JAVA_OPTIONS));
 
     private MemberProcess(List<String> command, String clientEndpoint, Path dataDir, Path log,
             Transport transport) {

@@ -7,7 +7,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.netty.channel.EventLoopGroup;
@@ -58,9 +60,20 @@ final class ScaledMember implements AutoCloseable {
 
     static ScaledMember start(Path folder, String... options) throws IOException {
         Cluster cluster = new Cluster(1, folder, options);
-        cluster.members().getFirst().environment("JANGADA_JAVA_OPTS", Scale.PRESENT.javaOptions()
-                + " " + System.getProperty("jangada.scale.options", ""));
+        cluster.members().getFirst().environment("JANGADA_JAVA_OPTS", javaOptions());
         return new ScaledMember(cluster.start());
+    }
+
+    private static String javaOptions() {
+        return Scale.PRESENT.javaOptions() + " " + System.getProperty("jangada.scale.options", "");
+    }
+
+    /** Adds a learner with the same heap, and starts it. It catches up in the background. */
+    MemberProcess addLearner() throws IOException {
+        DemoMember.Address address = Cluster.freeAddress("learner");
+        ClusterGrpc.newBlockingStub(channel()).memberAdd(MemberAddRequest.newBuilder()
+                .addPeerURLs(Transport.PLAIN.url(address.peerUrl())).setIsLearner(true).build());
+        return cluster.join(address, javaOptions());
     }
 
     MemberProcess member() {
