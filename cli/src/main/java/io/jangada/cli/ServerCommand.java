@@ -98,10 +98,7 @@ final class ServerCommand implements Callable<Integer> {
         disableNameCache();
         flags.notes().forEach(LOGGER::warn);
         server = started(config);
-        LOGGER.info("started name={} version={} data-dir={} listen-client-urls={}"
-                + " listen-peer-urls={}", config.name(), VersionCommand.jangadaVersion(),
-                config.dataDir().toAbsolutePath(), joined(config.listenClientUrls()),
-                joined(config.listenPeerUrls()));
+        logStart(config);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         Restarts restarts = new Restarts(System::nanoTime);
         while (true) {
@@ -119,6 +116,18 @@ final class ServerCommand implements Callable<Integer> {
                 server = startAgain(config, restarts);
             }
         }
+    }
+
+    /* The settings have the names of their flags, as in etcd's first log line. None of them is a secret. */
+    private static void logStart(ServerConfig config) {
+        LOGGER.info("started name={} version={} data-dir={} listen-client-urls={}"
+                + " listen-peer-urls={} heartbeat-interval={} election-timeout={} snapshot-count={}"
+                + " snapshot-catchup-entries={} quota-backend-bytes={} max-request-bytes={}",
+                config.name(), VersionCommand.jangadaVersion(), config.dataDir().toAbsolutePath(),
+                joined(config.listenClientUrls()), joined(config.listenPeerUrls()),
+                config.heartbeatIntervalMillis(), config.electionTimeoutMillis(),
+                config.snapshotCount(), config.snapshotCatchUpEntries(),
+                config.quotaBackendBytes(), config.maxRequestBytes());
     }
 
     private static EtcdServer started(ServerConfig config) throws StartException {

@@ -107,8 +107,12 @@ final class ClientPorts implements AutoCloseable {
                 new ConnectionLimit(descriptors.forMetrics()), site.metricsOnly());
     }
 
-    /** Logs that the process may open fewer files than clients may have connections, if so. */
-    void logLimit() {
+    /** Logs where clients can connect, and whether the limit on open files reduces their connections. */
+    void logServing() {
+        for (ServerUrl url : config.listenClientUrls()) {
+            LOGGER.info("serving client traffic {} address={}",
+                    url.isTls() ? "securely" : "without TLS", url);
+        }
         int possible = descriptors.forClients();
         int wanted = config.limits().connectionsMax();
         if (possible < wanted) {

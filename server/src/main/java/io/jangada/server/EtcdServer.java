@@ -463,7 +463,7 @@ public final class EtcdServer implements AutoCloseable {
                     @Override
                     public void done(MessageLite response, long revision) {
                         if (ports != null) {
-                            ports.logLimit();
+                            ports.logServing();
                         }
                         LOGGER.info("ready to serve client requests");
                         ending.served();

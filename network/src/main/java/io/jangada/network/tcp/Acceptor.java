@@ -149,7 +149,8 @@ final class Acceptor {
         // If an unknown program connects again and again, this logs one line and not many.
         if (!reason.equals(lastRefusal.getAndSet(reason))) {
             LOG.log(System.Logger.Level.WARNING,
-                    () -> "refused a connection from " + remote + ": " + reason);
+                    () -> "rejected connection on peer endpoint remote-addr=" + remote
+                            + " error=\"" + reason.replace('"', '\'') + "\"");
         }
     }
 

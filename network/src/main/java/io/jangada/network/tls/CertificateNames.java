@@ -48,7 +48,8 @@ public final class CertificateNames {
                 && hostnames.stream().noneMatch(host -> isFor(host, certificate))) {
             throw new CertificateException("the certificate of "
                     + certificate.getSubjectX500Principal()
-                    + " is for none of the allowed host names");
+                    + " is for none of the allowed host names"
+                    + " (in etcd's words: client certificate authentication failed)");
         }
     }
 

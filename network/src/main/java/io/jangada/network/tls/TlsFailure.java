@@ -25,6 +25,9 @@ public final class TlsFailure {
     public static final String CLOSED = "the other end closed the connection in the TLS handshake";
 
     private static final int CAUSES_MAX = 16;
+    /** Has etcd's text for this situation too: operators and their alerts search logs for it. */
+    private static final String SEE_ITS_LOG = "its log says why"
+            + " (in etcd's words: remote error: tls: bad certificate)";
     private static final Pattern ALERT = Pattern.compile("fatal alert: (\\w+)");
     /**
      * The other end's alerts about this end's certificate. It never gives more details (RFC 8446,
@@ -35,10 +38,10 @@ public final class TlsFailure {
             "certificate_expired", "it has expired",
             "certificate_revoked", "it is revoked",
             "unknown_ca", "it trusts another authority",
-            "bad_certificate", "its log says why",
-            "unsupported_certificate", "its log says why",
-            "certificate_unknown", "its log says why",
-            "access_denied", "its log says why");
+            "bad_certificate", SEE_ITS_LOG,
+            "unsupported_certificate", SEE_ITS_LOG,
+            "certificate_unknown", SEE_ITS_LOG,
+            "access_denied", SEE_ITS_LOG);
 
     private TlsFailure() {}
 

@@ -223,10 +223,14 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
                             + ": --peer-cert-file and --peer-key-file are missing");
         }
         checkPeerUrls(listenPeerUrls, List.of());
-        for (ServerUrl url : Stream.of(listenClientUrls.stream(),
-                http.listenClientHttpUrls().stream(), http.listenMetricsUrls().stream())
-                .flatMap(one -> one).toList()) {
-            require(!url.isTls() || !(tls.clients() instanceof TlsSide.Plain),
+        boolean hasCertificate = !(tls.clients() instanceof TlsSide.Plain);
+        for (ServerUrl url : http.listenMetricsUrls()) {
+            require(!url.isTls() || hasCertificate, "client TLS key/cert (--cert-file, --key-file)"
+                    + " must be provided for metrics secure url " + url);
+        }
+        for (ServerUrl url : Stream.concat(listenClientUrls.stream(),
+                http.listenClientHttpUrls().stream()).toList()) {
+            require(!url.isTls() || hasCertificate,
                     "TLS key/cert (--cert-file, --key-file) must be provided for client url " + url
                             + " with HTTPS scheme");
         }

@@ -62,6 +62,7 @@ public final class HttpSite implements AutoCloseable {
                 stallTimeout);
         Map<String, HttpEndpoint> all = new TreeMap<>(probes);
         all.put("/version", HttpSite::version);
+        all.put("/debug/vars", new VarsEndpoint(member));
         HttpRoutes routes = config.http().gateway()
                 ? new HttpRoutes(all, V3, new Gateway(this.services, access, bodyBytesMax))
                 : HttpRoutes.of(all);

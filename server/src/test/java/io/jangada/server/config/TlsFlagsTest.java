@@ -104,7 +104,7 @@ class TlsFlagsTest {
         "--cipher-suites=ECDHE-RSA-AES128-SHA | is not one of",
         "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA | TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
         "--listen-peer-urls=https://h:1 | --peer-cert-file and --peer-key-file are missing",
-        "--listen-metrics-urls=https://h:1 | must be provided for client url https://h:1"})
+        "--listen-metrics-urls=https://h:1 | must be provided for metrics secure url https://h:1"})
     void contradictoryFlagsAreRefused(String flags, String why) {
         assertThatThrownBy(() -> config(flags)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(why);

@@ -226,6 +226,14 @@ class HttpSiteTest {
     }
 
     @Test
+    void debugVarsHaveTheRaftStatusAndTheFileLimit() throws Exception {
+        int port = start(HttpConfig.DEFAULT);
+        assertThat(get(port, "/debug/vars").body())
+                .containsPattern("^\\{\"file_descriptor_limit\":\\d+,\"raft.status\":\\{\"id\":")
+                .contains("\"raftState\":\"StateLeader\"");
+    }
+
+    @Test
     void takesBase64WithLineBreaks() throws Exception {
         int port = start(HttpConfig.DEFAULT);
         assertThat(post(port, "/v3//kv/txn", """
