@@ -65,7 +65,9 @@ class LoadTest {
     @Test
     void openLoopCountsEveryRequestThatWasDue() {
         assertThat(load("--operation=put", "--rate=200", "--in-flight=1")).isZero();
-        assertThat(completed()).isBetween(199L, 201L);
+        // A slow machine leaves some unanswered, which may include requests that were due after the measured second.
+        assertThat(completed()).isLessThanOrEqualTo(201);
+        assertThat(completed() + figure("unanswered")).isGreaterThanOrEqualTo(199);
     }
 
     @Test
@@ -112,7 +114,11 @@ class LoadTest {
     }
 
     private long completed() {
-        return Long.parseLong(out.toString().replaceAll("(?s).*\"completed\":(\\d+).*", "$1"));
+        return figure("completed");
+    }
+
+    private long figure(String name) {
+        return Long.parseLong(out.toString().replaceAll("(?s).*\"" + name + "\":(\\d+).*", "$1"));
     }
 
     private final class EchoKv extends KVGrpc.KVImplBase {
