@@ -50,6 +50,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
          * @deprecated the leader sends all snapshots
          */
         @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
         public Options(int electionTicks, long snapshotCount, long catchUpEntries, boolean preVote,
                 boolean leaseReads, long segmentBytes, int appendBytesMax,
                 SnapshotSender snapshotSender, Duration pause, int keys) {
@@ -63,6 +64,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
          * @deprecated the leader sends all snapshots
          */
         @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
         public SnapshotSender snapshotSender() {
             return SnapshotSender.LEADER;
         }

@@ -86,8 +86,9 @@ class LeftoversTest {
     /** Twice in a row: a look misses a thread that an ending thread starts at that moment. */
     private static void await(BooleanSupplier reached) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!(reached.getAsBoolean() && reached.getAsBoolean())
-                && System.nanoTime() - endNanos < 0) {
+        int inARow = 0;
+        while (inARow < 2 && System.nanoTime() - endNanos < 0) {
+            inARow = reached.getAsBoolean() ? inARow + 1 : 0;
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }

@@ -21,7 +21,7 @@ class RocksDeletionsTest {
 
     @Test
     @Timeout(60)
-    void leaveNothingBehindACompaction(@TempDir Path directory) {
+    void leaveNothingBehindACompaction(@TempDir Path directory) throws InterruptedException {
         RocksBackend backend = RocksBackend.open(directory, RocksLimits.DEFAULT);
         try (MvccStore store = MvccStore.open(backend)) {
             ApplyBatch batch = store.beginBatch();
@@ -47,7 +47,7 @@ class RocksDeletionsTest {
             }
             do {
                 backend.measure();
-                Thread.onSpinWait(); // For the threads of RocksDB.
+                Thread.sleep(10); // RocksDB does not say when its threads have merged the files.
             } while (backend.sizeBytes() > KEYS * KEY_BYTES / 10);
         }
     }
