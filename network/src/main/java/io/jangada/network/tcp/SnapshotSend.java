@@ -195,7 +195,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
 
     /** Reads a part, once the shared rate allows it. */
     private void paced(long position, int size) {
-        long pauseNanos = pace.reserve(loop.ticker().nanoTime(), size);
+        long pauseNanos = pace.reserve(System.nanoTime(), size);
         if (pauseNanos == 0) {
             read(position, size);
             return;
