@@ -33,7 +33,8 @@ final class ApplyMetrics implements MachineTimes<ApplyResult> {
         times = DoublingHistogram.seconds(registry, "etcd_server_apply_duration_seconds",
                 "How long requests of the log took to be applied.", LEAST_NANOS, 20, "version",
                 "op", "success");
-        restoring = Gauge.builder().name("etcd_server_snapshot_apply_in_progress_total")
+        restoring = Gauge.builder()
+                .name(ExpositionText.registered("etcd_server_snapshot_apply_in_progress_total"))
                 .help("1 while a leader's snapshot takes the place of the state.")
                 .withoutExemplars().register(registry);
     }

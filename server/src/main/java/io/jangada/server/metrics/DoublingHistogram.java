@@ -61,7 +61,7 @@ final class DoublingHistogram implements Collector {
 
     private DoublingHistogram(String name, String help, long least, int bounds, double unit,
             String... labels) {
-        this.name = name;
+        this.name = ExpositionText.registered(name);
         this.help = help;
         this.least = least;
         this.bounds = bounds;

@@ -14,10 +14,20 @@ final class ExpositionText {
     /** The counters whose names in etcd do not end with {@code _total}. */
     private static final Set<String> WITHOUT_TOTAL = Set.of("etcd_server_health_failures",
             "etcd_server_health_success", "etcd_server_learner_promote_successes");
+    /** Follows {@code _total} in the registered name of a metric that is no counter. */
+    private static final String NO_COUNTER = "_nocounter";
     private static final String BOUND = "le=\"";
     private static final int PLAIN_DIGITS_MAX = 6;
 
     private ExpositionText() {}
+
+    /**
+     * The name under which to register a gauge or a histogram. Some of etcd's end with {@code _total}, which the library's versions in
+     * Spring Boot 3.5 and 4.0 allow only for counters.
+     */
+    static String registered(String name) {
+        return name.endsWith(TOTAL) ? name + NO_COUNTER : name;
+    }
 
     static String of(String text) {
         StringBuilder out = new StringBuilder(text.length());
@@ -69,7 +79,7 @@ final class ExpositionText {
         String bare = name.endsWith(TOTAL)
                 ? name.substring(0, name.length() - TOTAL.length())
                 : name;
-        return WITHOUT_TOTAL.contains(bare) ? bare : name;
+        return WITHOUT_TOTAL.contains(bare) ? bare : name.replace(NO_COUNTER, "");
     }
 
     /** A number in Go's format %g: without an exponent from 0.0001 to below a million. Texts that are not doubles stay as they are. */

@@ -162,7 +162,8 @@ public final class ServerMetrics {
                 "Expired leases that this member has revoked.", leases::expirations);
         gauge("etcd_debugging_auth_revision", "The revision of users and roles.",
                 () -> auth.state().revision());
-        GaugeWithCallback.builder().name("etcd_debugging_mvcc_keys_total")
+        GaugeWithCallback.builder()
+                .name(ExpositionText.registered("etcd_debugging_mvcc_keys_total"))
                 .help("Keys at the latest revision.")
                 .callback(gauge -> member.store().keys()
                         .ifPresent(keys -> gauge.call((double) keys)))
@@ -238,7 +239,7 @@ public final class ServerMetrics {
     }
 
     private void gauge(String name, String help, Figure figure) {
-        GaugeWithCallback.builder().name(name).help(help)
+        GaugeWithCallback.builder().name(ExpositionText.registered(name)).help(help)
                 .callback(gauge -> gauge.call((double) figure.now())).register(registry);
     }
 
