@@ -629,6 +629,7 @@
       <modules>
         <!-- Its browser driver has 200 MB. -->
         <module>console-test</module>
+        <module>integrations</module>
       </modules>
       <properties>
         <groups>thorough</groups>
@@ -636,9 +637,19 @@
         <test.jvm>-ea -Xshare:auto</test.jvm>
       </properties>
     </profile>
+    <!-- Most builds spare themselves the compiler of Kotlin and the jars of Spring. -->
+    <profile>
+      <id>integrations</id>
+      <modules>
+        <module>integrations</module>
+      </modules>
+    </profile>
     <!-- What Maven Central asks for: RELEASING.md. -->
     <profile>
       <id>release</id>
+      <modules>
+        <module>integrations</module>
+      </modules>
       <build>
         <plugins>
           <!-- POMs without a parent, properties or test libraries. -->

@@ -1,0 +1,133 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.micrometer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raftnode.RaftMetrics;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftStatus;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Records a host's measurements in a {@link MeterRegistry}. Pass it to
+ * {@link io.jangada.raftnode.RaftHostBuilder#metrics}, and {@link #watch} each group. Thread-safe:
+ * meters are, and a concurrent map holds those of the groups.
+ */
+public final class MicrometerMetrics implements RaftMetrics {
+    private final MeterRegistry registry;
+    private final Tags tags;
+    private final Timer forces;
+    private final Counter written;
+    private final Map<Long, GroupMeters> groups = new ConcurrentHashMap<>();
+
+    private record GroupMeters(Map<ProposalEnd, Timer> proposals, Counter leaderChanges,
+            Counter taken, Counter failed, Counter installed) {}
+
+    /** Meters without further tags, for the only host of {@code registry}. */
+    public MicrometerMetrics(MeterRegistry registry) {
+        this(registry, Tags.empty());
+    }
+
+    /** Meters with {@code tags}, which tell hosts apart that share {@code registry}. */
+    public MicrometerMetrics(MeterRegistry registry, Tags tags) {
+        this.registry = requireNonNull(registry, "registry");
+        this.tags = requireNonNull(tags, "tags");
+        this.forces = Timer.builder("jangada.wal.forces").tags(tags)
+                .description("Time to write and force the log").register(registry);
+        this.written = Counter.builder("jangada.wal.written").tags(tags).baseUnit("bytes")
+                .description("Bytes written to the log").register(registry);
+    }
+
+    /** Adds gauges for the status of {@code node}. They replace those of the group's former node. */
+    public void watch(long group, RaftNode<?> node) {
+        requireNonNull(node, "node");
+        GroupMeters unusedButShownAsZero = meters(group);
+        gauge("jangada.leader.known", group, node,
+                status -> !status.stopped() && status.leader() != 0 ? 1 : 0);
+        gauge("jangada.leading", group, node,
+                status -> !status.stopped() && status.isLeader() ? 1 : 0);
+        gauge("jangada.stopped", group, node, status -> status.stopped() ? 1 : 0);
+        gauge("jangada.term", group, node, status -> (double) status.term());
+        gauge("jangada.index.committed", group, node, status -> (double) status.commit());
+        gauge("jangada.index.applied", group, node, status -> (double) status.applied());
+        gauge("jangada.pending.proposals", group, node, RaftStatus::pendingProposals);
+        gauge("jangada.pending.reads", group, node, RaftStatus::pendingReads);
+    }
+
+    private void gauge(String name, long group, RaftNode<?> node,
+            ToDoubleFunction<RaftStatus> value) {
+        registry.find(name).tags(tags(group)).gauges().forEach(registry::remove);
+        Gauge.builder(name, node, one -> value.applyAsDouble(one.status())).tags(tags(group))
+                .register(registry);
+    }
+
+    @Override
+    public void proposalEnded(long group, ProposalEnd end, Duration latency) {
+        requireNonNull(meters(group).proposals().get(end)).record(latency);
+    }
+
+    @Override
+    public void walForced(Duration duration) {
+        forces.record(duration);
+    }
+
+    @Override
+    public void walWritten(long bytes) {
+        written.increment((double) bytes);
+    }
+
+    @Override
+    public void leaderChanged(long group, long leader, long term) {
+        if (leader != 0) {
+            meters(group).leaderChanges().increment();
+        }
+    }
+
+    @Override
+    public void snapshotTaken(long group, long index) {
+        meters(group).taken().increment();
+    }
+
+    @Override
+    public void snapshotFailed(long group) {
+        meters(group).failed().increment();
+    }
+
+    @Override
+    public void snapshotInstalled(long group, long index) {
+        meters(group).installed().increment();
+    }
+
+    private GroupMeters meters(long group) {
+        GroupMeters known = groups.get(group);
+        return known != null ? known : groups.computeIfAbsent(group, this::register);
+    }
+
+    private GroupMeters register(long group) {
+        Tags own = tags(group);
+        Map<ProposalEnd, Timer> proposals = new EnumMap<>(ProposalEnd.class);
+        for (ProposalEnd end : ProposalEnd.values()) {
+            proposals.put(end, Timer.builder("jangada.proposals")
+                    .tags(own.and("result", end.name().toLowerCase(Locale.ROOT)))
+                    .description("Time from a proposal to its result").register(registry));
+        }
+        return new GroupMeters(proposals, registry.counter("jangada.leader.changes", own),
+                registry.counter("jangada.snapshots", own.and("result", "taken")),
+                registry.counter("jangada.snapshots", own.and("result", "failed")),
+                registry.counter("jangada.snapshots", own.and("result", "installed")));
+    }
+
+    private Tags tags(long group) {
+        return tags.and("group", Long.toString(group));
+    }
+}

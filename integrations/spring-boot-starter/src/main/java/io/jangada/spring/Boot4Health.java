@@ -1,0 +1,24 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.spring;
+
+import io.jangada.raftnode.RaftNode;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** {@link GroupHealth} in the types of Spring Boot 4. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(HealthIndicator.class)
+final class Boot4Health {
+    @Bean
+    @ConditionalOnMissingBean(name = "jangadaHealthIndicator")
+    HealthIndicator jangadaHealthIndicator(RaftNode<?> node) {
+        return () -> {
+            GroupHealth health = GroupHealth.of(node.status());
+            return Health.status(health.code()).withDetails(health.details()).build();
+        };
+    }
+}

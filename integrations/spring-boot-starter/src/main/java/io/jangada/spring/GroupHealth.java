@@ -1,0 +1,26 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.spring;
+
+import io.jangada.raftnode.RaftStatus;
+import java.util.Map;
+
+/**
+ * The health of a member, in the words that Spring Boot 3 and 4 share. Immutable.
+ *
+ * @param code the code of Spring Boot's {@code Status}
+ */
+record GroupHealth(String code, Map<String, Object> details) {
+    static GroupHealth of(RaftStatus status) {
+        return new GroupHealth(code(status),
+                Map.of("member", status.memberId(), "leader", status.leader(), "role",
+                        status.role(), "term", status.term(), "committed", status.commit(),
+                        "applied", status.applied()));
+    }
+
+    private static String code(RaftStatus status) {
+        if (status.stopped()) {
+            return "DOWN";
+        }
+        return status.leader() == 0 ? "OUT_OF_SERVICE" : "UP";
+    }
+}

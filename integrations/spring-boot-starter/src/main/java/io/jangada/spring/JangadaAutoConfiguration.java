@@ -1,0 +1,80 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.spring;
+
+import io.jangada.micrometer.MicrometerMetrics;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.MemoryState;
+import io.jangada.raftnode.MemoryStateMachine;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftHostBuilder;
+import io.jangada.raftnode.RaftMetrics;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.StateMachine;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+
+/**
+ * Opens a {@link RaftHost} from {@link JangadaProperties}. If the application has a bean of
+ * {@link MemoryState} or {@link StateMachine}, this also starts a group of it, and offers its
+ * {@link RaftNode}. Neither is lazy: the other members need this one's vote.
+ */
+@AutoConfiguration
+@ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
+@EnableConfigurationProperties(JangadaProperties.class)
+@Lazy(false)
+public final class JangadaAutoConfiguration {
+    JangadaAutoConfiguration() {}
+
+    @Bean
+    @ConditionalOnMissingBean
+    RaftMetrics raftMetrics(ObjectProvider<MeterRegistry> registries) {
+        MeterRegistry registry = registries.getIfUnique();
+        return registry == null ? RaftMetrics.NONE : new MicrometerMetrics(registry);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    RaftHost raftHost(JangadaProperties properties, RaftMetrics metrics,
+            ObjectProvider<RaftHostCustomizer> customizers) throws IOException {
+        RaftHostBuilder builder = properties.hostBuilder().metrics(metrics);
+        customizers.orderedStream().forEach(one -> one.customize(builder));
+        return builder.open();
+    }
+
+    @Bean
+    @ConditionalOnBean(MemoryState.class)
+    @ConditionalOnMissingBean({StateMachine.class, RaftNode.class})
+    StateMachine<?> raftStateMachine(MemoryState<?> state) {
+        return new MemoryStateMachine<>(state);
+    }
+
+    @Bean
+    @ConditionalOnBean(StateMachine.class)
+    @ConditionalOnMissingBean(RaftNode.class)
+    RunningGroup raftGroup(JangadaProperties properties, RaftHost host, StateMachine<?> machine,
+            RaftMetrics metrics, ObjectProvider<GroupCustomizer> customizers) throws IOException {
+        GroupConfig.Builder builder = properties.groupBuilder();
+        customizers.orderedStream().forEach(one -> one.customize(builder));
+        RaftNode<?> node = host.start(builder.build(), machine);
+        if (metrics instanceof MicrometerMetrics meters) {
+            meters.watch(properties.group(), node);
+        }
+        return new RunningGroup(host, node);
+    }
+
+    /** Spring injects a bean whose type has a variable into {@code RaftNode<Anything>}. */
+    @Bean
+    @ConditionalOnBean(RunningGroup.class)
+    @SuppressWarnings("unchecked")
+    <R> RaftNode<R> raftNode(RunningGroup group) {
+        return (RaftNode<R>) group.node();
+    }
+}
