@@ -35,9 +35,9 @@ class LinksTest {
         assertThat(broken).isEmpty();
     }
 
-    /** At the root, in a module, and below {@code docs}. */
+    /** At the root, in a module or an example, and below {@code docs}. */
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> near = Files.walk(ROOT, 2);
+        try (Stream<Path> near = Files.walk(ROOT, 3);
                 Stream<Path> documents = Files.walk(ROOT.resolve("docs"))) {
             return Stream.concat(near, documents).map(Path::normalize)
                     .filter(path -> path.toString().endsWith(".md")).distinct().sorted().toList();

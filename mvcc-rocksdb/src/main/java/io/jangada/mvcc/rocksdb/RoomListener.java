@@ -25,7 +25,7 @@ public interface RoomListener {
 
     /**
      * The database does not recover, although the disk has room: all writes fail from now on. After
-     * closing, the writes since the last {@link Backend#persist} are lost, and the database can be
+     * closing, the writes since the last {@code Backend.persist} are lost, and the database can be
      * opened again. A failing writer calls this before it throws; several calls are possible.
      */
     default void stuck() {}

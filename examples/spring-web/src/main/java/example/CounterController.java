@@ -1,0 +1,53 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package example;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.QueryResult;
+import io.jangada.raftnode.RaftNode;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Each request has a thread, so it may wait for its result. */
+@RestController
+class CounterController {
+    private final RaftNode<Long> node;
+    private final Counter counter;
+
+    CounterController(RaftNode<Long> node, Counter counter) {
+        this.node = node;
+        this.counter = counter;
+    }
+
+    @PostMapping("/add/{number}")
+    ResponseEntity<String> add(@PathVariable("number") long number) {
+        return added(node.propose(Bytes.utf8(Long.toString(number))).join());
+    }
+
+    @GetMapping("/count")
+    ResponseEntity<String> count() {
+        return counted(node.<Long>read(Consistency.LINEARIZABLE, counter::count).join());
+    }
+
+    private static ResponseEntity<String> added(ProposalResult<Long> result) {
+        return switch (result) {
+            case ProposalResult.Applied<Long> applied -> ResponseEntity.ok("" + applied.result());
+            case ProposalResult.Refused<Long> refused ->
+                ResponseEntity.status(503).body("not added: " + refused.reason());
+            case ProposalResult.Unknown<Long> unknown ->
+                ResponseEntity.status(504).body("may have been added: " + unknown.cause());
+        };
+    }
+
+    private static ResponseEntity<String> counted(QueryResult<Long> result) {
+        return switch (result) {
+            case QueryResult.Answered<Long> answered -> ResponseEntity.ok("" + answered.value());
+            case QueryResult.Refused<Long> refused ->
+                ResponseEntity.status(503).body("not read: " + refused.reason());
+        };
+    }
+}
