@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.wal.disk.DiskFaults;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.time.Duration;
@@ -324,6 +325,7 @@ final class Nemesis {
             world.trace().tell("member " + seat.id() + " loses something");
             seat.recoversAt(world.invariants().appliedMax());
             world.invariants().forgot(seat.id(), fault == Fault.DAMAGE);
+            seat.disk().faults(DiskFaults.NONE); // They are meant for the member; its next start brings them back.
             blow.strike(seat);
             comeBack(seat);
             if (faults.contains(Fault.RELAPSE)) {
