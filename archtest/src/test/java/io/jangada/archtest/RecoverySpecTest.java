@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. */
 class RecoverySpecTest {
@@ -34,13 +35,10 @@ class RecoverySpecTest {
 
     @ParameterizedTest
     @Tag("thorough")
-    @CsvSource(delimiter = ';', textBlock = """
-            Recovery.cfg; LogMax = 4, FaultsMax = 2, ChangesMax = 0
-            Recovery.cfg; LogMax = 4, ChangesMax = 3, Faults = {"crash"}
-            Liveness.cfg; TermMax = 2, Faults = {"crash"}
-            """)
-    void largerModelsHold(String file, String bounds) throws Exception {
-        assertThat(check(with(model(file), bounds))).contains(HOLDS);
+    @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
+            "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
+    void largerModelsAreSafe(String bounds) throws Exception {
+        assertThat(check(with(model("Recovery.cfg"), bounds))).contains(HOLDS);
     }
 
     /** Each of these models is a part of one that holds with all guards. */

@@ -13,6 +13,8 @@ import java.util.List;
  */
 final class Follower implements Role {
     private final Raft raft;
+    /** For so many more ticks the leader waits for this member, which abstained when it was told to take over. */
+    private int takeOverTicks;
 
     Follower(Raft raft) {
         this.raft = raft;
@@ -25,6 +27,7 @@ final class Follower implements Role {
 
     @Override
     public void tick() {
+        takeOverTicks = Math.max(0, takeOverTicks - 1);
         raft.election().tick();
     }
 
@@ -178,8 +181,18 @@ final class Follower implements Role {
             return raft.malformed(message, "TimeoutNow from a member that is not the leader");
         }
         raft.tracer().timeoutNowReceived(message.from(), raft.term());
+        takeOverTicks = raft.abstains() ? raft.config().electionTimeoutTicks() : 0;
         raft.election().start(Election.Cause.TRANSFER);
         return StepOutcome.ACCEPTED;
+    }
+
+    /* A member abstains for a moment after each start. The leader sends TimeoutNow once, and refuses proposals while it waits. */
+    @Override
+    public void handleVotesAgain() {
+        if (takeOverTicks > 0) {
+            takeOverTicks = 0;
+            raft.election().start(Election.Cause.TRANSFER);
+        }
     }
 
     @Override

@@ -272,6 +272,8 @@ final class Raft {
         shownIndex = 0;
         if (now && roleName() != RoleName.FOLLOWER) {
             becomeFollower(term, 0);
+        } else if (!now) {
+            role.handleVotesAgain();
         }
     }
 

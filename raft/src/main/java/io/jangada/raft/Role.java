@@ -58,6 +58,9 @@ sealed interface Role permits Follower, Candidate, Leader {
 
     default void handleUnreachable(long peer) {}
 
+    /** This member abstains no more. */
+    default void handleVotesAgain() {}
+
     default void handlePeerForgot(long peer) {}
 
     default void handlePeerFull(long peer, boolean full) {}

@@ -136,4 +136,26 @@ final class LeaderTransferTest {
         assertThat(node.raft.step(new Message.TimeoutNow(3, 1, 2))).isEqualTo(StepOutcome.ACCEPTED);
         assertThat(node.raft.roleName()).isEqualTo(RoleName.CANDIDATE);
     }
+
+    @Test
+    void aMemberThatAbstainsTakesOverOnceItVotes() {
+        assertThat(roleAfterAbstaining(1)).isEqualTo(RoleName.CANDIDATE);
+    }
+
+    @Test
+    void aMemberThatAbstainsUntilTheLeaderHasGivenUpDoesNotTakeOver() {
+        assertThat(roleAfterAbstaining(100)).isEqualTo(RoleName.FOLLOWER);
+    }
+
+    private static RoleName roleAfterAbstaining(int ticks) {
+        TestNode node = TestNode.withLog(1, new HardState(2, 3, 2), new long[]{1, 2}, 1, 2, 3);
+        node.raft.step(new LocalEvent.Abstain(true));
+        node.raft.step(new Message.TimeoutNow(3, 1, 2));
+        for (int i = 0; i < ticks; i++) {
+            node.raft.tick();
+        }
+        assertThat(node.raft.roleName()).isEqualTo(RoleName.FOLLOWER);
+        node.raft.step(new LocalEvent.Abstain(false));
+        return node.raft.roleName();
+    }
 }
