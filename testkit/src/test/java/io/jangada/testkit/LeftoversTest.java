@@ -8,9 +8,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.testkit.raft.RaftCluster;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,15 +20,18 @@ import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Many clusters start and stop in one JVM, and nothing of them stays. */
 class LeftoversTest {
     private static final int CLUSTERS = Integer.getInteger("jangada.clusters", 24);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /** What classes open that are loaded meanwhile. */
+    /** The JDK's own pools, whose idle threads stay for up to a minute. */
+    private static final Pattern OF_THE_JDK = Pattern
+            .compile("ForkJoinPool.*|VirtualThread-.*|CompletableFutureDelayScheduler");
+    /** The files that newly loaded classes may open. */
     private static final int FILES_MORE = 10;
 
     /** Keeps what is logged with an exception. */
@@ -66,7 +67,7 @@ class LeftoversTest {
     private static List<String> threadsBeside(Set<Long> before) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread.threadId())).map(Thread::getName)
-                .sorted().toList();
+                .filter(name -> !OF_THE_JDK.matcher(name).matches()).sorted().toList();
     }
 
     private static long openFiles() {
@@ -74,13 +75,6 @@ class LeftoversTest {
                 .getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                         ? unix.getOpenFileDescriptorCount()
                         : 0;
-    }
-
-    private static Set<Path> folders() throws IOException {
-        try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return all.filter(path -> String.valueOf(path.getFileName()).startsWith("jangada"))
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
     }
 
     /** Twice in a row: a look misses a thread that an ending thread starts at that moment. */
@@ -94,9 +88,13 @@ class LeftoversTest {
     }
 
     private static void startAndStop(int members) throws Exception {
+        Path folder;
         try (EtcdCluster cluster = EtcdCluster.of(members)) {
             assertThat(cluster.leader().isRunning()).isTrue();
+            folder = cluster.leader().dataDirectory().getParent();
+            assertThat(folder).isDirectory();
         }
+        assertThat(folder).doesNotExist();
     }
 
     @Test
@@ -106,7 +104,6 @@ class LeftoversTest {
         await(() -> threadsBeside(threads).isEmpty());
         threads.addAll(threads());
         long files = openFiles();
-        Set<Path> folders = folders();
         try (Traces traces = new Traces()) {
             for (int i = 0; i < CLUSTERS; i++) {
                 startAndStop(i % 8 == 0 ? 3 : 1);
@@ -114,7 +111,6 @@ class LeftoversTest {
             await(() -> threadsBeside(threads).isEmpty() && openFiles() <= files + FILES_MORE);
             assertThat(threadsBeside(threads)).isEmpty();
             assertThat(openFiles()).isLessThanOrEqualTo(files + FILES_MORE);
-            assertThat(folders()).isSubsetOf(folders);
             assertThat(traces.thrown).isEmpty();
         }
     }
