@@ -36,7 +36,7 @@ class RecoverySpecTest {
     @ParameterizedTest
     @Tag("thorough")
     @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
-            "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
+        "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
     void largerModelsAreSafe(String bounds) throws Exception {
         assertThat(check(with(model("Recovery.cfg"), bounds))).contains(HOLDS);
     }
