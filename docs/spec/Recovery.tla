@@ -32,6 +32,7 @@ CONSTANTS
     Faults,      \* some of "crash", "wipe", "copy", "damage"
     Guards,      \* those that hold
     Calms,       \* whether the faults may end, for the property SomebodyLeads
+    Commands,    \* whether clients propose commands behind a change that is not committed yet
     TermMax, LogMax, FaultsMax,
     ChangesMax   \* by an operator; those of a recovery do not count
 
@@ -192,6 +193,12 @@ Change(l, m) ==
     /\ changes' = changes + 1
     /\ UNCHANGED <<volatile, world, committed>>
 
+(* A leader that gives up its vote may then have the longest log, and refuse the only candidate. *)
+Command(l) ==
+    /\ Commands /\ leads[l] /\ ~MayChange(l)
+    /\ Propose(l, Last(disk[l].log).voters, 0)
+    /\ UNCHANGED <<volatile, world, changes, committed>>
+
 ------------------------------------------------------------------------------------------------------------------------------------------
 (* Recovery *)
 
@@ -279,7 +286,7 @@ Settle == \E m \in calm :
     /\ Apply(m) \/ Ask(m) \/ Elect(m) \/ \E p \in calm : Tell(p, m)
 
 Storm == \E m \in Members :
-    \/ Campaign(m) \/ Win(m) \/ Advance(m) \/ Apply(m) \/ Ask(m)
+    \/ Campaign(m) \/ Win(m) \/ Advance(m) \/ Apply(m) \/ Ask(m) \/ Command(m)
     \/ Crash(m) \/ Wipe(m) \/ RollBack(m) \/ Damage(m)
     \/ \E p \in Members : Vote(m, p) \/ Replicate(p, m) \/ Tell(p, m) \/ Change(p, m) \/ Rejoin(p, m)
 

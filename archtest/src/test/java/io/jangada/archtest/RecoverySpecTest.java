@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -67,10 +68,13 @@ class RecoverySpecTest {
                 .contains("LostPromisesCompleteNoQuorum is violated");
     }
 
+    /** One of two voters becomes a learner while it has the longer log (etcd-io/etcd#12359). */
     @Test
     @Tag("thorough")
     void withoutTellingWhatIsCommittedNobodyLeads() throws Exception {
-        assertThat(check(without(model("Liveness.cfg"), "tell")))
+        String model = with(model("Liveness.cfg"), "Members = {a,b}, Commands = TRUE");
+        assertThat(check(model)).contains(HOLDS);
+        assertThat(check(without(model, "tell")))
                 .contains("Temporal properties were violated");
     }
 
@@ -95,7 +99,8 @@ class RecoverySpecTest {
     /** What TLC says of the specification in {@code model}. */
     private String check(String model) throws Exception {
         Files.writeString(work.resolve("Recovery.cfg"), model);
-        Files.copy(spec().resolve("Recovery.tla"), work.resolve("Recovery.tla"));
+        Files.copy(spec().resolve("Recovery.tla"), work.resolve("Recovery.tla"),
+                StandardCopyOption.REPLACE_EXISTING);
         Path output = work.resolve("output");
         Process tlc = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
