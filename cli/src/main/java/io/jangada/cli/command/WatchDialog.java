@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
+import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.Refusals;
@@ -17,6 +18,8 @@ final class WatchDialog {
     private final WatchOutput output;
     private final List<String> otherwise;
     private long watchers;
+    /** Written by the thread that reads the input, read by the one that prints. */
+    private volatile boolean isOver;
 
     /** A dialog on {@code stream}. A command without a key watches the keys {@code otherwise}. */
     WatchDialog(WatchStream stream, Printer printer, List<String> otherwise) {
@@ -33,8 +36,12 @@ final class WatchDialog {
     void run() throws IOException, StatusException, InterruptedException {
         Thread.ofPlatform().daemon().name("watch").start(this::show);
         var input = new InputLines(System.in);
-        for (String line = input.next(); line != null; line = input.next()) {
-            execute(line);
+        try {
+            for (String line = input.next(); line != null; line = input.next()) {
+                execute(line);
+            }
+        } finally {
+            isOver = true;
         }
         throw CommandFailure.invalidInput("error reading watch request line: EOF");
     }
@@ -80,14 +87,20 @@ final class WatchDialog {
                 // The failure is already printed. The other watchers continue, unless standard output is closed.
                 more = !System.out.checkError();
             } catch (StatusException refused) {
-                System.err.println("Error: " + Refusals.text(refused.getStatus()));
+                report(refused.getStatus());
                 return;
             } catch (StatusRuntimeException refused) {
-                System.err.println("Error: " + Refusals.text(refused.getStatus()));
+                report(refused.getStatus());
                 return;
             } catch (InterruptedException ignored) {
                 return;
             }
+        }
+    }
+
+    private void report(Status refusal) {
+        if (!isOver) { // Else this program has closed the connection itself.
+            System.err.println("Error: " + Refusals.text(refusal));
         }
     }
 }
