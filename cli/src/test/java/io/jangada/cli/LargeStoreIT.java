@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.grpc.ManagedChannel;
 import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
@@ -60,7 +61,8 @@ class LargeStoreIT {
                         .build()) {
             int keyCount = fill(scaled);
 
-            HeardEvents history = new HeardEvents(scaled.channel(), bytes("v"), bytes("w"));
+            ManagedChannel watching = scaled.channel();
+            HeardEvents history = new HeardEvents(watching, bytes("v"), bytes("w"));
             history.open(0, true);
             MemberProcess joined = scaled.addLearner();
             mustBeServed.put("backup", call(scaled, "Maintenance/Snapshot",
@@ -84,6 +86,7 @@ class LargeStoreIT {
             assertThat(joined.kv(60_000).range(all("v").setCountOnly(true).setSerializable(true)
                     .setRangeEnd(bytes("w")).build()).getCount()).isEqualTo(keyCount);
 
+            watching.shutdownNow(); // Else the watcher would call the dead member again and again.
             // The start applies the last transactions again.
             scaled.member().kill();
             scaled.member().start();
