@@ -42,6 +42,22 @@ class VoteDurabilityTest {
         assertThat(votes).as("votes for %s in term %s", leader, term).isGreaterThanOrEqualTo(2);
     }
 
+    /** Seed 552 of the simulator: all forgot a promotion, and one of the two voters before it had lost its data. */
+    @Test
+    void membersKnowAfterACrashThatAnAppliedChangeIsCommitted() throws IOException {
+        Cluster cluster = Cluster.of(3);
+        RaftNode<Integer> leader = cluster.node(cluster.awaitLeader());
+        cluster.result(leader.membership().addLearner(new Member(4, List.of())));
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        long change = leader.status().applied();
+        for (var one : cluster.disks.entrySet()) {
+            MemoryDisk disk = one.getValue();
+            disk.crash();
+            disk.restart(Tear.LOSE_ALL);
+            assertThat(hardState(one.getKey(), disk).commit()).isEqualTo(change);
+        }
+    }
+
     private static HardState hardState(long member, MemoryDisk disk) throws IOException {
         WalRecovery found = Wal.open(disk, Path.of("/member/wal"),
                 new WalConfig(1 << 16, 1 << 14, 1 << 15), new WalIdentity(7, member));

@@ -72,6 +72,12 @@ class SimulationTest {
         isKept(Scenario.of(195, EnumSet.allOf(Fault.class), Duration.ofSeconds(30)));
     }
 
+    /** All members restart right after a recovery, and another one has lost data: they must still know of the promotion. */
+    @Test
+    void aPromotionOutlastsARestartOfAllMembers() {
+        isKept(Scenario.of(552, EnumSet.allOf(Fault.class), Duration.ofSeconds(30)));
+    }
+
     /** A disk that cannot be read before anything is applied is a loss too: the member gets a new one. */
     @Test
     void aDiskThatIsBrokenBeforeTheFirstEntryIsReplaced() {

@@ -76,6 +76,9 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
                 .filter(envelope -> envelope.proposer() == parts.memberId())
                 .ifPresent(envelope -> changes.end(envelope.sequence(),
                         new MembershipResult.Changed(id, result)));
+        /* If all members crash and forget that this change is committed, they need a quorum of the voters before it. One of those may
+         * be gone by then, although the present voters have a quorum. */
+        parts.host().writer().forceCommits();
         ConfChange plain = ConfChangeEntries.plain(change);
         votingGroup.changed(plain);
         parts.peers().changed(result, MemberAddresses.decode(plain.context()), parts.standing());

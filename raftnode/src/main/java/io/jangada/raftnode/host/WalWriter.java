@@ -118,6 +118,14 @@ public final class WalWriter {
         }
     }
 
+    /** Makes the queued commit indexes durable without waiting for the next append. Later tasks of the WAL loop run after that. */
+    public void forceCommits() {
+        loop.execute(() -> {
+            forceNeeded = true;
+            drain();
+        });
+    }
+
     /**
      * Whether {@code append} must be durable before it is done, because it has an entry, a
      * snapshot, a new term or a vote. Otherwise it only has responses, which wait for the earlier
