@@ -7,7 +7,6 @@ import io.jangada.network.HostPort;
 import io.jangada.raft.RaftConfig;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.gossip.SkippedEntries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -41,13 +40,16 @@ import java.util.Set;
  * @param snapshotSender has no effect: the leader sends the snapshots
  * @param limits the limits of the group
  * @param skippedEntries the entries that the state machine does not get, because it cannot apply
- *     them; the same on all members, at most 16
+ *     them; the same on all members, at most {@link #SKIPPED_ENTRIES_MAX}
  */
 public record GroupConfig(long group, GroupStart start, List<Member> members, Duration tick,
         int electionTimeoutTicks, int heartbeatTicks, long snapshotCount, long catchUpEntries,
         Duration proposalTimeout, boolean preVote, boolean earlyElection,
         ReadOnlyMode readOnly, SnapshotSender snapshotSender, GroupLimits limits,
         Set<EntryId> skippedEntries) {
+
+    /** The most entries that a group can skip. */
+    public static final int SKIPPED_ENTRIES_MAX = 16;
 
     /** A configuration that skips no entries. */
     public GroupConfig(long group, GroupStart start, List<Member> members, Duration tick,
@@ -62,8 +64,8 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
     public GroupConfig {
         members = List.copyOf(requireNonNull(members, "members"));
         skippedEntries = Set.copyOf(requireNonNull(skippedEntries, "skippedEntries"));
-        require(skippedEntries.size() <= SkippedEntries.COUNT_MAX, "skippedEntries",
-                skippedEntries.size(), "in number, above " + SkippedEntries.COUNT_MAX);
+        require(skippedEntries.size() <= SKIPPED_ENTRIES_MAX, "skippedEntries",
+                skippedEntries.size(), "in number, above " + SKIPPED_ENTRIES_MAX);
         requireNonNull(start, "start");
         require(tick.compareTo(Duration.ofMillis(1)) >= 0, "tick", tick.toNanos(),
                 "nanoseconds, below 1 ms");

@@ -104,6 +104,8 @@ public final class RaftNode<R> {
     private final Forwarded forwarded;
     private final KnownVersions versions;
     private final SessionClock sessionClock;
+    /** Whether an exception of the state machine is always that of a batch's first command. */
+    private final boolean appliesOneByOne;
     private final AtomicBoolean stopped = new AtomicBoolean();
     /**
      * The node loop. In contrast to {@code parts.nodeLoop()}, it still runs tasks after the group
@@ -152,6 +154,8 @@ public final class RaftNode<R> {
                 machine instanceof SessionStateMachine<?> sessions
                         ? sessions.idleMax()
                         : Duration.ZERO);
+        appliesOneByOne = machine instanceof MemoryStateMachine<?>
+                || machine instanceof SessionStateMachine<?>;
         outbox = new Outbox(parts);
         applier = new EntryApplier<>(machine, parts.applyLoop(), config.limits(), applied.index(),
                 skipped,
@@ -558,7 +562,7 @@ public final class RaftNode<R> {
         }
         failure.ifPresent(cause -> LOGGER.log(Level.ERROR,
                 "group stopped group=" + parts.config().group() + " member="
-                        + Long.toHexString(parts.memberId()) + applier.failed()
+                        + Long.toHexString(parts.memberId()) + failedEntries()
                         + ", its data is intact",
                 cause));
         /*
@@ -569,6 +573,18 @@ public final class RaftNode<R> {
             node.stop();
             parts.host().nodeLoop().execute(() -> answerAll(failure));
         });
+    }
+
+    /** For the log: the entry that the state machine could not apply, or the batch that has it. */
+    private String failedEntries() {
+        List<Command> batch = applier.failed();
+        if (batch.isEmpty()) {
+            return "";
+        }
+        return " index=" + batch.getFirst().index() + " term=" + batch.getFirst().term()
+                + (appliesOneByOne || batch.size() == 1
+                        ? ""
+                        : " lastIndex=" + batch.getLast().index());
     }
 
     private void answerAll(Optional<Throwable> failure) {

@@ -2,9 +2,9 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
 import java.time.InstantSource;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,13 +24,13 @@ public final class Session<R> {
     private final RaftNode<SessionAnswer<R>> node;
     private final long id;
     private final InstantSource clock;
-    private final TreeSet<Long> open = new TreeSet<>();
-    private long last;
+    private final OpenCalls calls;
 
     private Session(RaftNode<SessionAnswer<R>> node, long id, InstantSource clock) {
         this.node = node;
         this.id = id;
         this.clock = clock;
+        calls = new OpenCalls(id, OPEN_MAX, clock);
     }
 
     /**
@@ -69,13 +69,8 @@ public final class Session<R> {
      *
      * @throws IllegalStateException if {@link #OPEN_MAX} calls are open
      */
-    public synchronized SessionCall<R> call(Bytes command) {
-        if (open.size() >= OPEN_MAX) {
-            throw new IllegalStateException(
-                    "session " + id + " has " + open.size() + " open calls, at most " + OPEN_MAX);
-        }
-        open.add(++last);
-        return new SessionCall<>(this, last, command);
+    public SessionCall<R> call(Bytes command) {
+        return new SessionCall<>(node, calls, calls.open(), command);
     }
 
     /**
@@ -104,18 +99,5 @@ public final class Session<R> {
             case ProposalResult.Unknown<SessionAnswer<R>> unknown -> new ProposalResult.Unknown<>(
                     unknown.cause(), unknown.leader());
         });
-    }
-
-    RaftNode<SessionAnswer<R>> node() {
-        return node;
-    }
-
-    synchronized Bytes encode(long number, Bytes command) {
-        long firstOpen = open.isEmpty() ? last + 1 : open.first();
-        return new SessionCommand.Call(id, number, firstOpen, clock.millis(), command).encode();
-    }
-
-    synchronized void ended(long number) {
-        open.remove(number);
     }
 }

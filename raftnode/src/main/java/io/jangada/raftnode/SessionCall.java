@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.sessions.OpenCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the state machine's result
  */
 public final class SessionCall<R> {
-    private final Session<R> session;
+    private final RaftNode<SessionAnswer<R>> ownNode;
+    private final OpenCalls calls;
     private final long number;
     private final Bytes command;
     /**
@@ -26,8 +28,9 @@ public final class SessionCall<R> {
     /** The final result, or null. The attempt that ends the call writes it; any thread reads it. */
     private volatile @Nullable SessionResult<R> ended;
 
-    SessionCall(Session<R> session, long number, Bytes command) {
-        this.session = session;
+    SessionCall(RaftNode<SessionAnswer<R>> ownNode, OpenCalls calls, long number, Bytes command) {
+        this.ownNode = ownNode;
+        this.calls = calls;
         this.number = number;
         this.command = command;
     }
@@ -37,7 +40,7 @@ public final class SessionCall<R> {
      * result, returns that.
      */
     public CompletableFuture<SessionResult<R>> propose() {
-        return propose(session.node());
+        return propose(ownNode);
     }
 
     /**
@@ -49,7 +52,7 @@ public final class SessionCall<R> {
         if (before != null) {
             return CompletableFuture.completedFuture(before);
         }
-        var attempt = node.proposeTimed(session.encode(number, command));
+        var attempt = node.proposeTimed(calls.encode(number, command));
         attempts.incrementAndGet();
         return attempt.thenApply(result -> {
             boolean others = attempts.decrementAndGet() > 0;
@@ -97,7 +100,7 @@ public final class SessionCall<R> {
             return before;
         }
         ended = result;
-        session.ended(number);
+        calls.ended(number);
         return result;
     }
 }

@@ -12,8 +12,6 @@ import io.jangada.raft.model.Invariant;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.GroupLimits;
-import io.jangada.raftnode.MemoryStateMachine;
-import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.entries.ConfChangeEntries;
@@ -98,7 +96,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     private final List<Bytes> envelopes = new ArrayList<>();
     private final List<StorageApply> done = new ArrayList<>();
     /** Written by the apply loop when the state machine throws an exception; read by any thread. */
-    private volatile String failed = "";
+    private volatile List<Command> failed = List.of();
     private long commandBytes;
     private @Nullable StorageApply current;
     private int position;
@@ -122,11 +120,8 @@ public final class EntryApplier<R> implements AppliedIndex {
         reached = applied;
     }
 
-    /**
-     * The entry that the state machine could not apply, for the log; or the batch, if the state machine applies batches as a whole. Empty if
-     * it has thrown no exception. Any thread.
-     */
-    public String failed() {
+    /** The batch for which the state machine has thrown an exception; empty if it has thrown none. Any thread. */
+    public List<Command> failed() {
         return failed;
     }
 
@@ -320,17 +315,9 @@ public final class EntryApplier<R> implements AppliedIndex {
             return results;
         } finally {
             if (!isApplied) {
-                failed = place(batch);
+                failed = List.copyOf(batch);
             }
         }
-    }
-
-    private String place(List<Command> batch) {
-        Command first = batch.getFirst();
-        boolean isOne = batch.size() == 1 || machine instanceof MemoryStateMachine<?>
-                || machine instanceof SessionStateMachine<?>;
-        return " index=" + first.index() + " term=" + first.term()
-                + (isOne ? "" : " lastIndex=" + batch.getLast().index());
     }
 
     private void restoreNow(SnapshotFile file, Runnable then) {

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.host.Fields;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -38,7 +39,7 @@ public record Conduct(long millis, Map<Long, Set<EntryId>> skipped, Set<Long> di
     static Conduct read(ByteBuffer source) {
         return new Conduct(source.getLong(),
                 Fields.map(source, GROUPS_MAX, () -> new TreeSet<>(Fields.list(source,
-                        SkippedEntries.COUNT_MAX, () -> Fields.id(source)))),
+                        GroupConfig.SKIPPED_ENTRIES_MAX, () -> Fields.id(source)))),
                 new TreeSet<>(Fields.list(source, GROUPS_MAX, source::getLong)));
     }
 }

@@ -14,9 +14,6 @@ import java.util.TreeSet;
  * <p>Thread-safe: the apply loop writes what it has done, any thread reads it, and the node loop owns what peers have said.
  */
 public final class SkippedEntries {
-    /** The most entries that a group can skip. */
-    public static final int COUNT_MAX = 16;
-
     private final Set<EntryId> toSkip;
     /** Peers that have applied what this member has skipped. */
     private final Set<Long> appliers = new HashSet<>();

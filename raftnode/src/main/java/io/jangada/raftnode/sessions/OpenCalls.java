@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.sessions;
+
+import io.jangada.raft.model.Bytes;
+import java.time.InstantSource;
+import java.util.TreeSet;
+
+/**
+ * The calls of a session that have no final result yet. Each proposal names the oldest of them, so the group can drop the results of
+ * earlier ones. Thread-safe: one lock, held briefly.
+ */
+public final class OpenCalls {
+    private final long session;
+    private final int countMax;
+    private final InstantSource clock;
+    private final TreeSet<Long> open = new TreeSet<>();
+    private long last;
+
+    public OpenCalls(long session, int countMax, InstantSource clock) {
+        this.session = session;
+        this.countMax = countMax;
+        this.clock = clock;
+    }
+
+    /**
+     * Opens one more call, and returns its number.
+     *
+     * @throws IllegalStateException if too many calls are open
+     */
+    public synchronized long open() {
+        if (open.size() >= countMax) {
+            throw new IllegalStateException("session " + session + " has " + open.size()
+                    + " open calls, at most " + countMax);
+        }
+        open.add(++last);
+        return last;
+    }
+
+    /** The entry for one attempt of the call {@code number}. */
+    public synchronized Bytes encode(long number, Bytes command) {
+        long firstOpen = open.isEmpty() ? last + 1 : open.first();
+        return new SessionCommand.Call(session, number, firstOpen, clock.millis(), command)
+                .encode();
+    }
+
+    /** The call {@code number} has its final result. */
+    public synchronized void ended(long number) {
+        open.remove(number);
+    }
+}
