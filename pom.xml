@@ -65,12 +65,16 @@
     <skipTests>false</skipTests>
     <!-- Ends a unit test that hangs, and means nothing else: no test says how fast a machine is. -->
     <test.limit>10 m</test.limit>
-    <!-- For Surefire and Failsafe: the profile thorough runs the tests that are left out here, and one JVM per processor
-         takes one test class of a module after the other. -->
+    <!-- For Surefire and Failsafe. The profile thorough runs the tests that are left out here. -->
     <excludedGroups>thorough</excludedGroups>
-    <forkCount>1C</forkCount>
-    <!-- Most tests are over before code of the second compiler has paid for itself. -->
-    <test.jvm>-ea -Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <!-- Each JVM takes seconds to warm up, and modules build side by side. Only the large modules at the end start more. -->
+    <forkCount>1</forkCount>
+    <!-- What tests log is in target/surefire-reports and target/failsafe-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Compilers and most tests end before the second JIT compiler has paid for itself. Huge pages save them page faults; only
+         Linux knows that option. -->
+    <jvm.shortLived>-XX:VMOptionsFile=${root.dir}/config/short-lived.jvm</jvm.shortLived>
+    <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
 
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -531,7 +535,10 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <compilerArgs combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <arg>-J${jvm.shortLived}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
               <release>17</release>
               <includes>
                 <include>module-info.java</include>
@@ -557,10 +564,9 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xms600m</arg>
-            <arg>-J-Xmn400m</arg>
+            <arg>-J${jvm.shortLived}</arg>
+            <arg>-J-Xms400m</arg>
+            <arg>-J-Xmn200m</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -615,7 +621,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.self="override">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J${jvm.shortLived}</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
@@ -634,7 +640,8 @@
       <properties>
         <groups>thorough</groups>
         <excludedGroups/>
-        <test.jvm>-ea -Xshare:auto</test.jvm>
+        <forkCount>1C</forkCount>
+        <test.jvm>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4</test.jvm>
       </properties>
     </profile>
     <!-- Most builds spare themselves the compiler of Kotlin and the jars of Spring. -->
@@ -684,8 +691,7 @@
               <detectOfflineLinks>false</detectOfflineLinks>
               <bottom>Copyright The Jangada Authors. Apache License 2.0.</bottom>
               <additionalJOptions>
-                <option>-J-XX:TieredStopAtLevel=1</option>
-                <option>-J-XX:+UseSerialGC</option>
+                <option>-J${jvm.shortLived}</option>
               </additionalJOptions>
             </configuration>
             <executions>

@@ -12,6 +12,7 @@
   <description>The laws of the house as tests</description>
   <properties>
     <release.skip>true</release.skip>
+    <forkCount>1C</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -12,6 +12,8 @@
   <description>The jangada program</description>
   <properties>
     <release.skip>true</release.skip>
+    <!-- The short tests mostly wait for the processes that they start. -->
+    <it.forkCount>1.5C</it.forkCount>
   </properties>
   <dependencies>
     <dependency>
@@ -160,7 +162,12 @@
               <executable>${project.build.directory}/dist/bin/jangada</executable>
               <arguments>
                 <argument>train</argument>
+                <argument>--puts=100</argument>
               </arguments>
+              <!-- Tests need the classes, but no profiles for the second JIT compiler. -->
+              <environmentVariables>
+                <JANGADA_JAVA_OPTS>-XX:TieredStopAtLevel=1</JANGADA_JAVA_OPTS>
+              </environmentVariables>
               <outputFile>${project.build.directory}/train.log</outputFile>
             </configuration>
           </execution>
@@ -169,6 +176,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>${it.forkCount}</forkCount>
           <systemPropertyVariables>
             <jangada.dist>${project.build.directory}/dist</jangada.dist>
             <jangada.archive>${project.build.directory}/jangada-${project.version}.tar.gz</jangada.archive>
@@ -189,6 +197,12 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <it.forkCount>1C</it.forkCount>
+      </properties>
+    </profile>
     <!-- A build without tests has no test-jar. -->
     <profile>
       <id>peer-tests</id>

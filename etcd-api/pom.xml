@@ -58,6 +58,7 @@
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override">
             <arg>-Xlint:none</arg>
+            <arg>-J${jvm.shortLived}</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>

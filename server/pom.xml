@@ -12,6 +12,8 @@
   <description>etcd semantics on RaftNode and the MVCC store</description>
   <properties>
     <protobuf.version>${protobuf.oldest}</protobuf.version>
+    <!-- Many tests wait for elections. -->
+    <forkCount>1.5C</forkCount>
   </properties>
   <dependencies>
     <dependency>

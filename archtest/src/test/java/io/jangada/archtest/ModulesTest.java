@@ -56,7 +56,8 @@ class ModulesTest {
 
         Path output = directory.resolve("output");
         Process java = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--module-path",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "--module-path",
                 path + System.getProperty("path.separator") + classes, "--module", "app/app.Main",
                 directory.toString()).redirectErrorStream(true).redirectOutput(output.toFile())
                 .start();

@@ -50,7 +50,7 @@ class BoltDamageTest {
     void changedBytesAreReadOrRefusedAndDoNothingElse(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         int refused = 0;
-        for (int round = 0; round < 3_000; round++) {
+        for (int round = 0; round < 1_000; round++) {
             int pages = (int) (file.size() / PAGE);
             int at = random.nextInt(pages) * PAGE + (random.nextBoolean()
                     ? random.nextInt(200)
@@ -68,13 +68,13 @@ class BoltDamageTest {
             }
             file.write(before.flip(), at);
         }
-        assertThat(refused).as("refused with seed %s", seed).isGreaterThan(500);
+        assertThat(refused).as("refused with seed %s", seed).isGreaterThan(150);
         BoltFile.read(file);
     }
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4})
+    @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void moreChangedBytesAreReadOrRefused(long seed) throws IOException {
         changedBytesAreReadOrRefusedAndDoNothingElse(seed);
     }

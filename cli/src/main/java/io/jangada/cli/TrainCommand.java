@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Runs three members under load in this process, so that the JVM can record the classes that they load and the methods that they use most.
@@ -37,10 +38,12 @@ import picocli.CommandLine.Command;
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
     private static final int CLIENTS = 16;
-    /** A fixed number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
-    private static final int PUTS = 5_000;
     private static final Duration LOAD_MAX = Duration.ofSeconds(40);
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+
+    /** A number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
+    @Option(names = "--puts", defaultValue = "5000")
+    private int puts;
 
     @Override
     public Integer call() throws Exception {
@@ -54,7 +57,7 @@ final class TrainCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void train(Path folder) throws Exception {
+    private void train(Path folder) throws Exception {
         List<DemoMember.Address> addresses = DemoPorts.any();
         List<String> endpoints = addresses.stream().map(DemoMember.Address::clientEndpoint)
                 .toList();
@@ -103,9 +106,9 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    private static void load(List<String> endpoints) {
+    private void load(List<String> endpoints) {
         long end = System.nanoTime() + LOAD_MAX.toNanos();
-        var left = new AtomicInteger(PUTS);
+        var left = new AtomicInteger(puts);
         try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
             for (int i = 0; i < CLIENTS; i++) {
                 int client = i;

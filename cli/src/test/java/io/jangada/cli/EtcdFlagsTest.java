@@ -34,7 +34,8 @@ class EtcdFlagsTest {
             return;
         }
         for (Tool tool : List.of(Tool.of(words.toArray(new String[0])), Tool.JANGADA)) {
-            CommandLine command = Main.commandLine(tool, tool.commands());
+            CommandLine command = Main.commandLine(tool,
+                    tool.commands(words.toArray(new String[0])));
             for (String word : words.subList(1, words.size())) {
                 command = Objects.requireNonNull(command.getSubcommands().get(word), word);
             }

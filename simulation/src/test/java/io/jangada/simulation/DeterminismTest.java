@@ -15,25 +15,39 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A seed says all: what happens is the same again, in this process and in another, whose hashes have another salt. */
 class DeterminismTest {
+    private static final int SEEDS = 6;
+
     @Tag("thorough")
     @Test
     void theSameSeedDoesTheSameAgain() {
-        assertThat(TraceHashes.lines()).isEqualTo(TraceHashes.lines());
+        assertThat(TraceHashes.lines(SEEDS)).isEqualTo(TraceHashes.lines(SEEDS));
     }
 
     @Tag("thorough")
     @Test
     void differentSeedsDoNot() {
-        assertThat(TraceHashes.lines()).doesNotHaveDuplicates();
+        assertThat(TraceHashes.lines(SEEDS)).doesNotHaveDuplicates();
     }
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void theSameSeedDoesTheSameInAnotherProcess(@TempDir Path directory) throws Exception {
+        compareWithAnotherProcess(2, directory);
+    }
+
+    @Tag("thorough")
+    @Test
+    void moreSeedsDoTheSameInAnotherProcess(@TempDir Path directory) throws Exception {
+        compareWithAnotherProcess(SEEDS, directory);
+    }
+
+    private static void compareWithAnotherProcess(int seeds, Path directory) throws Exception {
         Path output = directory.resolve("output");
         Process java = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-                System.getProperty("java.class.path"), TraceHashes.class.getName())
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp",
+                System.getProperty("java.class.path"), TraceHashes.class.getName(),
+                Integer.toString(seeds))
                 .redirectError(directory.resolve("log").toFile())
                 .redirectOutput(output.toFile()).start();
         try {
@@ -42,6 +56,6 @@ class DeterminismTest {
             java.destroyForcibly();
         }
         List<String> there = Files.readAllLines(output, StandardCharsets.UTF_8);
-        assertThat(there).isEqualTo(TraceHashes.lines());
+        assertThat(there).isEqualTo(TraceHashes.lines(seeds));
     }
 }
