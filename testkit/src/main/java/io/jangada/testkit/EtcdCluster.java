@@ -25,6 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -187,10 +190,26 @@ public final class EtcdCluster implements AutoCloseable {
         leader().advanceLeases(span);
     }
 
-    /** Starts all stopped members; see {@link EtcdMember#start}. */
+    /** Starts all stopped members, side by side; see {@link EtcdMember#start}. */
     public void startAll() throws StartException {
-        for (EtcdMember member : members) {
-            member.start();
+        List<Future<?>> starts = new ArrayList<>();
+        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(
+                Thread.ofPlatform().name("testkit-start-", 0).factory())) {
+            for (EtcdMember member : members) {
+                starts.add(threads.submit(() -> {
+                    member.start();
+                    return member;
+                }));
+            }
+        }
+        for (Future<?> start : starts) {
+            if (start.state() == Future.State.FAILED) {
+                switch (start.exceptionNow()) {
+                    case StartException refused -> throw refused;
+                    case RuntimeException mistake -> throw mistake;
+                    case Throwable other -> throw new IllegalStateException(other);
+                }
+            }
         }
     }
 

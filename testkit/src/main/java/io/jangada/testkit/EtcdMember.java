@@ -29,7 +29,8 @@ public final class EtcdMember {
     private final long id;
     private final URI endpoint;
     private final ServerConfig config;
-    private final ManagedChannel channel;
+    /** Made at its first use: loading the classes of a client would delay the first start. */
+    private @Nullable ManagedChannel channel;
     private @Nullable EtcdServer server;
     private boolean closed;
 
@@ -38,8 +39,6 @@ public final class EtcdMember {
         this.id = id;
         this.endpoint = endpoint;
         this.config = config;
-        this.channel = NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort())
-                .usePlaintext().build();
     }
 
     /** The member's name in the cluster; {@code m1} for the first. */
@@ -121,11 +120,12 @@ public final class EtcdMember {
 
     /** The member's status; empty if it does not answer. */
     Optional<StatusResponse> status() {
-        if (!isRunning()) {
+        ManagedChannel open = channel();
+        if (open == null) {
             return Optional.empty();
         }
         try {
-            return Optional.of(MaintenanceGrpc.newBlockingStub(channel).withWaitForReady()
+            return Optional.of(MaintenanceGrpc.newBlockingStub(open).withWaitForReady()
                     .withDeadlineAfter(STATUS_SECONDS_MAX, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException silent) {
@@ -133,9 +133,23 @@ public final class EtcdMember {
         }
     }
 
+    /** Null if the member does not run. */
+    private synchronized @Nullable ManagedChannel channel() {
+        if (server == null) {
+            return null;
+        }
+        if (channel == null) {
+            channel = NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort())
+                    .usePlaintext().build();
+        }
+        return channel;
+    }
+
     synchronized void close() {
         closed = true;
-        channel.shutdownNow();
+        if (channel != null) {
+            channel.shutdownNow();
+        }
         stop();
     }
 
