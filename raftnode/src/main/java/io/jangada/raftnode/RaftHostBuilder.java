@@ -10,6 +10,7 @@ import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -62,9 +63,13 @@ public final class RaftHostBuilder {
     /**
      * TLS for all connections with peers, in both directions. Default: none. Not allowed together
      * with {@link #network}. {@link #open} throws a {@link io.jangada.network.tls.TlsFileException}
-     * if a file is invalid.
+     * if a file is invalid. Null means no TLS, and logs a warning.
      */
     public RaftHostBuilder peerTls(PeerTls value) {
+        if (value == null) {
+            System.getLogger(RaftHostBuilder.class.getName()).log(Level.WARNING, "peerTls is null,"
+                    + " so connections to peers are not encrypted: pass a PeerTls, or omit the call");
+        }
         peerTls = value;
         return this;
     }
