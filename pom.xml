@@ -56,6 +56,9 @@
     <maven.compiler.release>21</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <target.dir>target</target.dir>
+    <test.classes>test-classes</test.classes>
+    <!-- exports objects to the optional annotations; ModulesTest checks the types in signatures. -->
+    <javac.lint>-Xlint:all,-exports,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic</javac.lint>
     <!-- Only the publisher knows these: RELEASING.md. -->
     <release.url/>
     <release.git/>
@@ -373,6 +376,7 @@
 
   <build>
     <directory>${project.basedir}/${target.dir}</directory>
+    <testOutputDirectory>${project.build.directory}/${test.classes}</testOutputDirectory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -557,16 +561,15 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <!-- exports objects to the optional annotations; ModulesTest checks the types in signatures. -->
-            <arg>-Xlint:all,-exports,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
+            <arg>${javac.lint}</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
             <arg>-J${jvm.shortLived}</arg>
-            <arg>-J-Xms400m</arg>
-            <arg>-J-Xmn200m</arg>
+            <arg>-J-Xms600m</arg>
+            <arg>-J-Xmn400m</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -608,6 +611,34 @@
   </build>
 
   <profiles>
+    <!-- Error Prone makes compiling four times slower. So a plain build leaves the sources of tests to the thorough part. -->
+    <profile>
+      <id>plain</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>${javac.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-J${jvm.shortLived}</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override"/>
+                  <proc>none</proc>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- For those who want to run the program now: nothing looks at the sources. In a folder of its own, as Maven would take
          these classes for checked ones. -->
     <profile>
@@ -638,6 +669,8 @@
         <module>integrations</module>
       </modules>
       <properties>
+        <!-- A folder of their own, or Maven would not compile the tests again. -->
+        <test.classes>checked-test-classes</test.classes>
         <groups>thorough</groups>
         <excludedGroups/>
         <forkCount>1C</forkCount>

@@ -29,6 +29,7 @@ class RecoverySpecTest {
         assertThat(check(model("Recovery.cfg"))).contains(HOLDS);
     }
 
+    @Tag("thorough")
     @Test
     void inTheSmallModelSomebodyLeads() throws Exception {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);

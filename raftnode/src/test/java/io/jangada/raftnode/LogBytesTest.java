@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log in memory is bounded in bytes, whatever the size of an entry. */
@@ -19,6 +20,7 @@ final class LogBytesTest {
                 LOG_BYTES_MAX, all.appendBytesMax());
     }
 
+    @Tag("thorough")
     @Test
     void aLogOfLargeEntriesIsCutBeforeItsTimeAndNothingIsLost() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.limits(limits()));

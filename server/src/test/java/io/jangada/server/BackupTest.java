@@ -447,6 +447,7 @@ class BackupTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void backupBlocksNoWritersAndEndsWhenTheMemberStops() throws Exception {
         HeldCall held;

@@ -30,6 +30,7 @@ class DamagedStateTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
+    @Tag("thorough")
     @Test
     void memberRestoresDamagedRowsFromItsOwnLog() throws Exception {
         try (var cluster = new ThreeMembers(folder)) {

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class FirstAnswersTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void memberWithoutQuorumAnswersSerializableReadsFromItsOwnData() throws Exception {
         try (var cluster = new ThreeMembers(folder)) {

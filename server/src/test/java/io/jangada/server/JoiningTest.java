@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class JoiningTest {
     }
 
     /** The member starts again as the only member, and then hears of the others. */
+    @Tag("thorough")
     @Test
     void firstMemberCanRejoinAfterItLostItsData() throws Exception {
         List<String> urls = List.of(freeUrl(), freeUrl(), freeUrl());

@@ -39,6 +39,7 @@ import io.jangada.server.config.TlsSide;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class LeaderCallsTest {
     private static final int KEYS = 5;
 
     /* The answer is larger than gRPC's default limit of 4 MiB. */
+    @Tag("thorough")
     @Test
     void followerReturnsALeaseWithManyKeys(@TempDir Path folder) throws Exception {
         try (ThreeMembers members = new ThreeMembers(folder)) {

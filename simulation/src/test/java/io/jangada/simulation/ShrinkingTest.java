@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With violations planted: a runner that says of each scenario whether it breaks, and in what. */
@@ -74,6 +75,7 @@ class ShrinkingTest {
         assertThat(runs).isEqualTo(5);
     }
 
+    @Tag("thorough")
     @Test
     void aRunThatKeepsItsPromisesIsNoSmallerOne() {
         Scenario hopeless = LARGE.withSpan(Duration.ofSeconds(2)).withFaults(Set.of(Fault.LOSS));

@@ -40,12 +40,14 @@ class SimulationTest {
     }
 
     /** A directory rolled back to a copy from before it was repaired must not name its new loss as the old one. */
+    @Tag("thorough")
     @Test
     void aCopyFromBeforeTheRepairNamesItsLossAnew() {
         isKept(7, Scenario.of(9, FIRST, SPAN).with(Size.WATCHERS, 0));
     }
 
     /** A member that has lost its log and refuses every append must not be asked as fast as the network goes. */
+    @Tag("thorough")
     @Test
     void aMemberThatDeniesWhatItHadIsAskedOnceAHeartbeat() {
         isKept(1, Scenario.of(1059, FIRST, SPAN).with(Size.WATCHERS, 0));

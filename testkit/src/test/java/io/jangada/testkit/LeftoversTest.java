@@ -22,6 +22,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many clusters start and stop in one JVM, and nothing of them stays. */
@@ -97,6 +98,7 @@ class LeftoversTest {
         assertThat(folder).doesNotExist();
     }
 
+    @Tag("thorough")
     @Test
     void stoppedClustersLeaveNoThreadNoFileAndNoStackTrace() throws Exception {
         Set<Long> threads = threads();
@@ -148,6 +150,7 @@ class LeftoversTest {
             }
             assertThat(traces.thrown).isEmpty();
         }
+        await(() -> threadsBeside(threads).isEmpty()); // An earlier test's Netty may still end its work.
         assertThat(threadsBeside(threads)).isEmpty();
     }
 }

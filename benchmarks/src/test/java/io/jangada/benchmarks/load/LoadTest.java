@@ -22,6 +22,7 @@ import java.io.StringWriter;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -53,6 +54,7 @@ class LoadTest {
         server.shutdownNow();
     }
 
+    @Tag("thorough")
     @Test
     void closedLoopPutsAreReported() {
         assertThat(load("--operation=put", "--clients=4", "--duration=5")).isZero();
@@ -77,6 +79,7 @@ class LoadTest {
         assertThat(serializableRanges.get()).isGreaterThanOrEqualTo(completed());
     }
 
+    @Tag("thorough")
     @Test
     void refusalsAreCountedAndDoNotStopTheLoop() {
         refusePuts = true;

@@ -107,6 +107,7 @@ final class RocksFullDiskTest {
     }
 
     /** It was opened before, and has kept what that takes. */
+    @Tag("thorough")
     @Test
     void aFullDiskHasRoomToOpenTheDatabaseEachTime() throws Exception {
         try (RocksBackend backend = open()) {

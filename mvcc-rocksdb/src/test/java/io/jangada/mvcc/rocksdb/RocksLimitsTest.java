@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -52,6 +53,7 @@ final class RocksLimitsTest {
     }
 
     /** A filter of 600 KB is more than the cache keeps in one piece. */
+    @Tag("thorough")
     @Test
     @EnabledOnOs(OS.LINUX)
     void aLookupDoesNotReadTheWholeFilterOfALargeFile() throws IOException {
@@ -70,6 +72,7 @@ final class RocksLimitsTest {
     }
 
     /** Who reads everything once must not be felt by all others. */
+    @Tag("thorough")
     @Test
     @EnabledOnOs(OS.LINUX)
     void aScanDoesNotDriveFiltersOutOfTheCache() throws IOException {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class ChangerOracleTest {
         return lists;
     }
 
+    @Tag("thorough")
     @Test
     void everyChangeFromEveryConfigurationIsAsTheRulesSay() {
         reach(new Pair(Changed.NOBODY, new NaiveConfig()));

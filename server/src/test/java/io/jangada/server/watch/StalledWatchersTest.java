@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class StalledWatchersTest {
         return OneMember.start(OneMember.config(folder).limits(limits).build());
     }
 
+    @Tag("thorough")
     @Test
     void stalledWatchersAreEndedWhenMemoryIsFullAndReadersMissNothing(@TempDir Path folder)
             throws Exception {
