@@ -13,6 +13,8 @@
   <properties>
     <release.skip>true</release.skip>
     <forkCount>1C</forkCount>
+    <!-- RecoverySpecTest takes longest, and should not begin last. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
   <dependencies>
     <dependency>

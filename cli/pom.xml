@@ -177,6 +177,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forkCount}</forkCount>
+          <!-- BackupIT takes longest, and should not begin last. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <jangada.dist>${project.build.directory}/dist</jangada.dist>
             <jangada.archive>${project.build.directory}/jangada-${project.version}.tar.gz</jangada.archive>

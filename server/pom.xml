@@ -12,8 +12,7 @@
   <description>etcd semantics on RaftNode and the MVCC store</description>
   <properties>
     <protobuf.version>${protobuf.oldest}</protobuf.version>
-    <!-- Many tests wait for elections. -->
-    <forkCount>1.5C</forkCount>
+    <forkCount>1C</forkCount>
   </properties>
   <dependencies>
     <dependency>
