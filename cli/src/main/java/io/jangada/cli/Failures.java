@@ -60,7 +60,7 @@ final class Failures {
             String first = unmatched.getUnmatched().getFirst();
             return OF_PROOF.contains(first) && command.name().equals(Tool.JANGADA.program())
                     ? GoText.quoted(first) + " is a command of jangada-proof, a program in the"
-                            + " archive jangada-proof-" + VersionCommand.jangadaVersion()
+                            + " archive jangada-proof-" + VersionLines.jangadaVersion()
                             + ".tar.gz"
                     : unknown(first, command) + help;
         }

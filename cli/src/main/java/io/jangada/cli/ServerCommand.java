@@ -122,12 +122,14 @@ final class ServerCommand implements Callable<Integer> {
     private static void logStart(ServerConfig config) {
         LOGGER.info("started name={} version={} data-dir={} listen-client-urls={}"
                 + " listen-peer-urls={} heartbeat-interval={} election-timeout={} snapshot-count={}"
-                + " snapshot-catchup-entries={} quota-backend-bytes={} max-request-bytes={}",
-                config.name(), VersionCommand.jangadaVersion(), config.dataDir().toAbsolutePath(),
+                + " snapshot-catchup-entries={} quota-backend-bytes={} max-request-bytes={}"
+                + " v2-deprecation={}",
+                config.name(), VersionLines.jangadaVersion(), config.dataDir().toAbsolutePath(),
                 joined(config.listenClientUrls()), joined(config.listenPeerUrls()),
                 config.heartbeatIntervalMillis(), config.electionTimeoutMillis(),
                 config.snapshotCount(), config.snapshotCatchUpEntries(),
-                config.quotaBackendBytes(), config.maxRequestBytes());
+                config.quotaBackendBytes(), config.maxRequestBytes(),
+                "write-only");
     }
 
     private static EtcdServer started(ServerConfig config) throws StartException {

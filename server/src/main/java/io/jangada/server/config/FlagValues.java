@@ -25,6 +25,9 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
     private static final String OLD = "EXPERIMENTAL_";
     /** Variables of container images and of etcd's client. They never stand for a flag, even if a flag has that name. */
     private static final Set<String> KNOWN = Set.of("ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH");
+    /** By flag, the words that etcd logs if the flag has no effect there either. Its tests wait for them. */
+    private static final Map<String, String> LINES_OF_ETCD = Map
+            .of("bootstrap-defrag-threshold-megabytes", "Skipping defragmentation: ");
 
     public FlagValues {
         given = Map.copyOf(given);
@@ -125,7 +128,8 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
                 }
                 return correction.value();
             }
-            case IGNORED -> notes.add("--" + flag.name() + " has no effect: " + flag.text());
+            case IGNORED -> notes.add(LINES_OF_ETCD.getOrDefault(flag.name(), "") + "--"
+                    + flag.name() + " has no effect: " + flag.text());
             case REFUSED -> {
                 boolean isOff = flag.kind() == Flag.Kind.BOOL
                         && !GoValues.bool("--" + flag.name(), value);
