@@ -90,11 +90,13 @@ final class Cluster implements AutoCloseable {
         return join(address, MemberProcess.JAVA_OPTIONS);
     }
 
-    /** The same, with other options for the JVM. */
-    MemberProcess join(DemoMember.Address address, String javaOptions) throws IOException {
+    /** The same, with other options for the JVM, and more flags. */
+    MemberProcess join(DemoMember.Address address, String javaOptions, String... flags)
+            throws IOException {
+        List<String> all = new ArrayList<>(List.of("--initial-cluster-state", "existing"));
+        all.addAll(List.of(flags));
         addresses.add(address);
-        MemberProcess joined = MemberProcess.of(address, addresses, folder,
-                List.of("--initial-cluster-state", "existing"), transport);
+        MemberProcess joined = MemberProcess.of(address, addresses, folder, all, transport);
         joined.environment("JANGADA_JAVA_OPTS", javaOptions);
         joined.start();
         members.add(joined);

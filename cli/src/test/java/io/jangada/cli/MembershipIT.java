@@ -31,6 +31,20 @@ class MembershipIT {
         cluster = new Cluster(3, folder).start();
     }
 
+    /** The new member gets its state by a snapshot, which must not swallow its question for the others' hashes. */
+    @Test
+    void newMemberComparesItsDataBeforeItServes(@TempDir Path folder) throws Exception {
+        try (Cluster small = new Cluster(1, folder).start()) {
+            DemoMember.Address address = Cluster.freeAddress("m2");
+            etcdctl(small.endpoints(), "member", "add", "m2", "--learner",
+                    "--peer-urls=" + address.peerUrl());
+            MemberProcess learner = small.join(address, MemberProcess.JAVA_OPTIONS,
+                    "--initial-corrupt-check");
+            Cluster.await("the learner to be ready", 60, learner::isReady);
+            assertThat(learner.logged()).contains("initial corruption checking passed");
+        }
+    }
+
     @Test
     void learnerIsAddedPromotedMovedAndRemoved() throws Exception {
         cluster.awaitReady();

@@ -5,14 +5,19 @@ import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.api.etcd.CorruptCheck;
+import io.jangada.api.etcd.CorruptReport;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.mvcc.KvHash;
+import io.jangada.mvcc.ReadView;
+import io.jangada.server.apply.HashChecks;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,6 +45,9 @@ public final class CorruptionChecker {
     private final Consumer<Boolean> named;
     private Set<Long> previous = Set.of();
     private boolean checkIsOpen;
+    /** By subject, the last check that this member has asked for, until all voters have reported. */
+    private final Map<CorruptCheck.Subject, Long> unfinished = new EnumMap<>(
+            CorruptCheck.Subject.class);
     private @Nullable InitialCheck initial;
     /** The apply loop writes it when alarms change; the server loop reads it. */
     private volatile Set<Long> corrupt = Set.of();
@@ -108,7 +116,11 @@ public final class CorruptionChecker {
                 new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {
-                        member.loop().execute(() -> checkIsOpen = false);
+                        long check = ((CorruptReport) response).getCheck();
+                        member.loop().execute(() -> {
+                            checkIsOpen = false;
+                            unfinished.put(subject, check);
+                        });
                     }
 
                     @Override
@@ -146,8 +158,27 @@ public final class CorruptionChecker {
                 if (initial != null) {
                     initial.reported(index);
                 }
+                unfinished.entrySet().removeIf(asked -> asked.getValue() == index
+                        && logIfFinished(present.member, asked.getKey(), index));
             });
         }
+    }
+
+    /* An operator sees by this line that the checks run. A difference has a line of its own. */
+    private static boolean logIfFinished(LocalMember member, CorruptCheck.Subject subject,
+            long check) {
+        List<Long> reporters;
+        try (ReadView view = member.store().view()) {
+            reporters = HashChecks.reports(view, check).stream().map(CorruptReport::getMemberID)
+                    .toList();
+        }
+        boolean isFinished = reporters.containsAll(member.status().confState().voters());
+        if (isFinished) {
+            LOGGER.info(subject == CorruptCheck.Subject.COMPACTIONS
+                    ? "finished compaction hash check members={}"
+                    : "finished peer corruption check members={}", reporters.size());
+        }
+        return isFinished;
     }
 
     /**

@@ -58,7 +58,9 @@ final class InitialCheck {
     /** Starts the check; any thread. */
     void start() {
         LOGGER.info("starting initial corruption check");
-        ask();
+        /* If the member asked before it has caught up, its question could come back inside a snapshot, and get no answer. */
+        member.readIndex(() -> member.loop().execute(this::ask),
+                refusal -> member.loop().execute(this::notAsked));
     }
 
     private void ask() {
