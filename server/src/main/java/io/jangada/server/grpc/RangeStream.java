@@ -11,6 +11,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
@@ -26,6 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class RangeStream {
     private static final int FIRST_KEYS = 10;
     private static final int KEYS_MAX = 10_000;
+    /** The size of a sorted answer, which is one message. */
+    private static final long SORTED_BYTES_MAX = 4 << 20;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final LocalMember member;
@@ -51,10 +54,11 @@ final class RangeStream {
         this.revision = request.getRevision();
     }
 
-    /** Whether {@code request} can be answered as a stream: in the order of keys, and without filters. */
+    /** Whether {@code request} can be answered as a stream: it has no filter, and no order but that of the keys (etcd: IsDefaultOrdering). */
     static boolean isSupported(RangeRequest request) {
-        return request.getSortOrder() == SortOrder.NONE
-                && request.getSortTarget() == SortTarget.KEY
+        return (request.getSortOrder() == SortOrder.NONE
+                || (request.getSortOrder() == SortOrder.ASCEND
+                        && request.getSortTarget() == SortTarget.KEY))
                 && request.getMinModRevision() == 0 && request.getMaxModRevision() == 0
                 && request.getMinCreateRevision() == 0 && request.getMaxCreateRevision() == 0;
     }
@@ -114,6 +118,10 @@ final class RangeStream {
             if (request.getCountOnly()) {
                 over = true;
                 part = RangeResponse.newBuilder().setCount(RangeReader.count(view, rest));
+            } else if (!RangeReader.isInOrder(request)) {
+                over = true; // A target without an order sorts too. The last key may come first, so there is only one message.
+                part = RangeReader.read(RangeReader.Source.of(view), rest,
+                        new Allowance(SORTED_BYTES_MAX, EtcdError.TOO_MANY_REQUESTS));
             } else {
                 part = part(view, rest, Math.min(keys, left));
             }

@@ -121,6 +121,17 @@ class RangeStreamTest {
     }
 
     @Test
+    void ordersThatEtcdStreamsGiveTheAnswerOfTheRange() {
+        for (RangeRequest request : List.of(
+                everything().setSortOrder(RangeRequest.SortOrder.ASCEND).build(),
+                everything().setSortTarget(RangeRequest.SortTarget.VALUE).build())) {
+            List<RangeResponse> parts = stream(request);
+            assertThat(joined(parts)).isEqualTo(kv.range(request).getKvsList()).hasSize(KEYS);
+            assertThat(parts.getLast().getCount()).isEqualTo(KEYS);
+        }
+    }
+
+    @Test
     void sortedFilteredAndInvalidRangesAreRefused() {
         assertThatThrownBy(() -> stream(everything()
                 .setSortOrder(RangeRequest.SortOrder.DESCEND).build()))
