@@ -2,6 +2,10 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.cli.client.EtcdClient;
@@ -10,6 +14,7 @@ import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerFlags;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -51,6 +56,7 @@ final class TrainCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("jangada-train");
         try {
             train(folder);
+            trainTls(folder.resolve("tls"));
         } finally {
             delete(folder);
         }
@@ -76,6 +82,27 @@ final class TrainCommand implements Callable<Integer> {
             clientCommands(endpoints);
         } finally {
             servers.forEach(EtcdServer::close);
+        }
+    }
+
+    /* Without this, a member with TLS takes twice as long to start. The handshake records both ends, as peers need them. */
+    private static void trainTls(Path folder) throws Exception {
+        List<String> flags = List.of("--data-dir", folder.toString(), "--auto-tls",
+                "--listen-client-urls", "https://127.0.0.1:0", "--advertise-client-urls",
+                "https://127.0.0.1:1", "--listen-peer-urls", "http://127.0.0.1:0");
+        try (EtcdServer server = EtcdServer.start(
+                ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of())))) {
+            server.ready().get(5, TimeUnit.MINUTES);
+            ManagedChannel channel = NettyChannelBuilder
+                    .forAddress(server.clientAddresses().getFirst())
+                    .sslContext(GrpcSslContexts.forClient()
+                            .trustManager(InsecureTrustManagerFactory.INSTANCE).build())
+                    .build();
+            try {
+                KVGrpc.newBlockingStub(channel).put(PutRequest.newBuilder().setKey(VALUE).build());
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 
