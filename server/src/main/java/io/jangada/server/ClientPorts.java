@@ -84,6 +84,9 @@ final class ClientPorts implements AutoCloseable {
      */
     void open() throws StartException {
         for (ServerUrl url : config.listenClientUrls()) {
+            if (!url.isTls() && config.sharesItsPort(url)) {
+                continue;
+            }
             Listening at = Listening.at(url);
             Server server = serverAt(url, at);
             try {
@@ -193,7 +196,12 @@ final class ClientPorts implements AutoCloseable {
         if (config.http().listenClientHttpUrls().isEmpty()) {
             negotiator = negotiator.withHttp(site.clients());
         }
-        return url.isTls() && tls != null ? negotiator.withTls(tls) : negotiator;
+        if (!url.isTls() || tls == null) {
+            return negotiator;
+        }
+        return config.sharesItsPort(url)
+                ? negotiator.withOptionalTls(tls)
+                : negotiator.withTls(tls);
     }
 
     /** Accepts no new clients. Connected clients are asked to reconnect elsewhere, with the next answer. */

@@ -19,6 +19,7 @@ import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
+import io.jangada.network.FreePorts;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.PeerTrust;
 import io.jangada.network.tls.TestAuthority;
@@ -34,6 +35,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,6 +178,31 @@ class ClientTlsTest {
             assertThat(new String(plain.getInputStream().readAllBytes(),
                     StandardCharsets.US_ASCII)).doesNotContain("health");
             assertThat(client.put("k")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void onePortServesClientsWithAndWithoutTlsIfBothUrlsNameIt() throws Exception {
+        String at = "127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        ManagedChannel plain = NettyChannelBuilder.forTarget(at).usePlaintext().build();
+        try (EtcdServer server = EtcdServer.start(OneMember.config(folder.resolve("data"))
+                .listenClientUrls("http://" + at + ",https://" + at)
+                .tls(new TlsConfig(new TlsSide.Files(files), new TlsSide.Plain(),
+                        CertificateUse.CONNECTION))
+                .build());
+                Client somebody = new Client(server, authority.mutual("alice"));
+                Client nobody = new Client(server)) {
+            server.ready().get();
+
+            assertThat(somebody.put("k")).isEqualTo(2);
+            assertThat(KVGrpc.newBlockingStub(plain).withWaitForReady()
+                    .put(PutRequest.newBuilder().setKey(utf8("k")).build()).getHeader()
+                    .getRevision()).isEqualTo(3);
+            assertThat(URI.create("http://" + at + "/health").toURL().openStream())
+                    .hasContent("{\"health\":\"true\",\"reason\":\"\"}");
+            assertThatThrownBy(() -> nobody.put("k")).hasMessageContaining("UNAVAILABLE");
+        } finally {
+            plain.shutdownNow();
         }
     }
 

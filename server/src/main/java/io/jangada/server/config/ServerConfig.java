@@ -95,6 +95,16 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
     }
 
     /**
+     * Whether {@link #listenClientUrls} has the address of {@code url} both with TLS and without. One port then serves both, as in etcd. So
+     * clients can move to TLS one by one.
+     */
+    public boolean sharesItsPort(ServerUrl url) {
+        return (url.isSocket() || url.hostPort().port() != 0) && listenClientUrls.stream()
+                .anyMatch(
+                        other -> other.isTls() != url.isTls() && other.place().equals(url.place()));
+    }
+
+    /**
      * Parses etcd's {@code name=url,name=url}. A name may occur several times, and empty parts are ignored.
      *
      * @throws ConfigException if a part has no name or a malformed URL
@@ -169,7 +179,9 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
      * anything is written. */
     private void checkListening() throws ConfigException {
         Map<ServerUrl.Place, ServerUrl> listening = new HashMap<>();
-        for (ServerUrl url : Stream.of(listenPeerUrls, listenClientUrls,
+        for (ServerUrl url : Stream.of(listenPeerUrls,
+                listenClientUrls.stream().filter(one -> one.isTls() || !sharesItsPort(one))
+                        .toList(),
                 http.listenClientHttpUrls(), http.listenMetricsUrls()).flatMap(List::stream)
                 .toList()) {
             if (url.isSocket() || url.hostPort().port() != 0) {

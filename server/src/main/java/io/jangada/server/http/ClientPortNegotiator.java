@@ -15,6 +15,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,8 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators
             .serverPlaintext();
     private final @Nullable HttpPipeline http;
-    private final @Nullable TlsContexts tls;
+    /** Puts TLS in front of the handler of the protocol. */
+    private final @Nullable UnaryOperator<ChannelHandler> tls;
 
     private final ConnectionLimit limit;
     private final int streamsMax;
@@ -44,7 +46,8 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     private final GatedRegistry services;
     private final HeaderMemory headers;
 
-    private ClientPortNegotiator(@Nullable HttpPipeline http, @Nullable TlsContexts tls,
+    private ClientPortNegotiator(@Nullable HttpPipeline http,
+            @Nullable UnaryOperator<ChannelHandler> tls,
             ConnectionLimit limit, int streamsMax, Duration stallTimeout, LongAnswers answers,
             GatedRegistry services, HeaderMemory headers) {
         this.headers = headers;
@@ -86,7 +89,16 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
 
     /** The same port with TLS. */
     public ClientPortNegotiator withTls(TlsContexts value) {
-        return new ClientPortNegotiator(http, value, limit, streamsMax, stallTimeout, answers,
+        return behind(protocol -> new TlsOpening(value, protocol));
+    }
+
+    /** The same port, for connections with TLS and without. */
+    public ClientPortNegotiator withOptionalTls(TlsContexts value) {
+        return behind(protocol -> TlsOpening.optional(value, protocol));
+    }
+
+    private ClientPortNegotiator behind(UnaryOperator<ChannelHandler> opening) {
+        return new ClientPortNegotiator(http, opening, limit, streamsMax, stallTimeout, answers,
                 services, headers);
     }
 
@@ -98,7 +110,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
         ChannelHandler protocol = new Sniffer(handler);
-        return new Gate(tls == null ? protocol : new TlsOpening(tls, protocol));
+        return new Gate(tls == null ? protocol : tls.apply(protocol));
     }
 
     /**

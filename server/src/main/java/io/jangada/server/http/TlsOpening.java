@@ -6,11 +6,14 @@ import io.grpc.netty.ProtocolNegotiationEvent;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +28,23 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
 
     private final TlsContexts contexts;
     private final ChannelHandler next;
+    private final boolean isOptional;
     private @Nullable ProtocolNegotiationEvent negotiation;
 
     /** For one connection. */
     TlsOpening(TlsContexts contexts, ChannelHandler next) {
+        this(contexts, next, false);
+    }
+
+    private TlsOpening(TlsContexts contexts, ChannelHandler next, boolean isOptional) {
         this.contexts = contexts;
         this.next = next;
+        this.isOptional = isOptional;
+    }
+
+    /** For one connection that may also be without TLS. Its first byte decides. */
+    static TlsOpening optional(TlsContexts contexts, ChannelHandler next) {
+        return new TlsOpening(contexts, next, true);
     }
 
     @Override
@@ -49,8 +63,9 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         if (context.isRemoved()) {
             return; // The client has disconnected in the meantime.
         }
-        SslHandler tls = contexts.accept(now, context.channel());
-        context.pipeline().addBefore(context.name(), null, tls);
+        context.pipeline().addBefore(context.name(), null, isOptional
+                ? new FirstByte(context, now)
+                : contexts.accept(now, context.channel()));
         context.channel().config().setAutoRead(true);
     }
 
@@ -76,7 +91,9 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         SslHandler tls = context.pipeline().get(SslHandler.class);
         context.pipeline().replace(this, null, next);
         ProtocolNegotiationEvent begun = negotiation;
-        if (begun != null) {
+        if (begun != null && tls == null) {
+            context.fireUserEventTriggered(begun);
+        } else if (begun != null) {
             context.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(begun,
                     CertificateUser.add(InternalProtocolNegotiationEvent.getAttributes(begun),
                             tls.engine().getSession())));
@@ -87,5 +104,29 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var ignored = context.close();
+    }
+
+    /** Waits for the first byte, and then gives way to TLS or to the protocol itself. It passes on the bytes that it has read. */
+    private final class FirstByte extends ByteToMessageDecoder {
+        /** TLS begins with a handshake record (RFC 8446, 5.1). No request of HTTP begins with this control character. */
+        private static final byte HANDSHAKE = 22;
+
+        private final ChannelHandlerContext opening;
+        private final TlsContexts.Contexts now;
+
+        FirstByte(ChannelHandlerContext opening, TlsContexts.Contexts now) {
+            this.opening = opening;
+            this.now = now;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            if (in.getByte(in.readerIndex()) == HANDSHAKE) {
+                context.pipeline().replace(this, null, contexts.accept(now, context.channel()));
+            } else {
+                giveWay(opening);
+                context.pipeline().remove(this);
+            }
+        }
     }
 }
