@@ -15,13 +15,12 @@ public final class VersionLines {
         print();
     }
 
-    /* With + for strings, the JVM would first have to generate code. */
     static void print() {
-        System.out.println(new StringBuilder("etcd Version: ").append(Versions.ETCD)
-                .append("\nJangada Version: ").append(jangadaVersion())
-                .append("\nJava Version: ").append(System.getProperty("java.runtime.version"))
-                .append("\nOS/Arch: ").append(System.getProperty("os.name")).append('/')
-                .append(System.getProperty("os.arch")));
+        System.out.println("etcd Version: " + Versions.ETCD);
+        System.out.println("Jangada Version: " + jangadaVersion());
+        System.out.println("Java Version: " + Runtime.version());
+        System.out.println(
+                "OS/Arch: " + System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
     }
 
     static String jangadaVersion() {
