@@ -4,6 +4,9 @@ package io.jangada.testkit.raft;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.GroupStart;
@@ -21,7 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +34,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -64,7 +71,8 @@ public final class RaftCluster<R, S> implements AutoCloseable {
 
     private final SplittableRandom random;
     private final VirtualEventLoops loops;
-    private final SlowDisks slow;
+    /** By member, how long each force of its log takes. */
+    private final Map<Long, Duration> forceSpans = new HashMap<>();
     private final LoopbackHub hub = new LoopbackHub();
     private final Map<Long, MemoryDisk> disks = new TreeMap<>();
     private final Map<Long, Running<R, S>> running = new TreeMap<>();
@@ -87,7 +95,6 @@ public final class RaftCluster<R, S> implements AutoCloseable {
         this.random = new SplittableRandom(seed);
         SplittableRandom delays = random.split();
         this.loops = new VirtualEventLoops(() -> delays.nextLong(DELAY_NANOS_MAX));
-        this.slow = new SlowDisks(loops);
         this.members = LongStream.rangeClosed(1, count)
                 .mapToObj(id -> new Member(id, List.of())).toList();
         this.states = states;
@@ -130,9 +137,9 @@ public final class RaftCluster<R, S> implements AutoCloseable {
 
     private void launch(long member) {
         S state = states.get();
-        slow.watch(member, disk(member));
+        disk(member).beforeForces(() -> stall(member));
         try {
-            MemberLoops own = new MemberLoops(slow);
+            MemberLoops own = new MemberLoops(loops);
             RaftHost host = RaftHost.builder(CLUSTER, member, Path.of("/member")).disk(disk(member))
                     .wal(LOG).network(hub.join(member, loops.loop("wires-" + member, this::failed)))
                     .loops(own).random(random.split())
@@ -403,7 +410,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
         if (span.isNegative()) {
             throw new IllegalArgumentException("a force cannot take " + span);
         }
-        slow.forcesTake(member, span);
+        forceSpans.put(member, span);
     }
 
     /** Advances the virtual time by {@code span}. */
@@ -439,5 +446,101 @@ public final class RaftCluster<R, S> implements AutoCloseable {
             await(one.host().closeAsync());
         }
         running.clear();
+    }
+
+    /** Delays the current force of a log. The WAL loop waits, and the tasks of all other loops run inside the force. */
+    private void stall(long member) {
+        Duration span = forceSpans.getOrDefault(member, Duration.ZERO);
+        if (!span.isZero() && loops.current().startsWith("wal-")) {
+            loops.runFor(span);
+        }
+    }
+
+    /**
+     * The event loops of one run of a member. After a simulated crash, the background work of that run
+     * does not continue. For one thread.
+     */
+    private static final class MemberLoops implements EventLoops {
+        private final EventLoops loops;
+        private boolean ended;
+
+        MemberLoops(EventLoops loops) {
+            this.loops = loops;
+        }
+
+        void end() {
+            ended = true;
+        }
+
+        @Override
+        public EventLoop loop(String name, Consumer<Throwable> failed) {
+            return new WaitingLoop(loops.loop(name, failed));
+        }
+
+        @Override
+        public Executor background() {
+            return task -> loops.background().execute(() -> {
+                if (!ended) {
+                    task.run();
+                }
+            });
+        }
+
+        @Override
+        public Clock clock() {
+            return loops.clock();
+        }
+    }
+
+    /** A loop that runs no other task while one of its tasks waits. */
+    private static final class WaitingLoop implements EventLoop {
+        private final EventLoop loop;
+        private final ArrayDeque<Runnable> kept = new ArrayDeque<>();
+        private boolean runs;
+
+        WaitingLoop(EventLoop loop) {
+            this.loop = loop;
+        }
+
+        @Override
+        public boolean inLoop() {
+            return loop.inLoop();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            loop.execute(() -> run(task));
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayNanos) {
+            loop.schedule(() -> run(task), delayNanos);
+        }
+
+        @Override
+        public void executeAndWait(Runnable task) {
+            loop.executeAndWait(task);
+        }
+
+        @Override
+        public void close() {
+            loop.close();
+        }
+
+        private void run(Runnable task) {
+            if (runs) {
+                kept.add(task);
+                return;
+            }
+            runs = true;
+            try {
+                task.run();
+            } finally {
+                runs = false;
+                while (!kept.isEmpty()) {
+                    execute(kept.remove());
+                }
+            }
+        }
     }
 }
