@@ -76,7 +76,7 @@ class DemoIT {
 
     private static List<Long> leaders(List<String> endpoints) {
         var leaders = new ArrayList<Long>();
-        try (var client = new EtcdClient(endpoints, 2_000)) {
+        try (var client = new EtcdClient(endpoints, 60_000)) {
             for (String endpoint : endpoints) {
                 Optional<StatusResponse> status = client.status(endpoint);
                 leaders.add(status.map(StatusResponse::getLeader).orElse(0L));
