@@ -68,7 +68,7 @@ class BoltDamageTest {
             }
             file.write(before.flip(), at);
         }
-        assertThat(refused).as("refused with seed %s", seed).isGreaterThan(150);
+        assertThat(refused).as("refused with seed %s", seed).isGreaterThan(166);
         BoltFile.read(file);
     }
 

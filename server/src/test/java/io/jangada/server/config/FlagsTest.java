@@ -125,9 +125,9 @@ class FlagsTest {
                     assertThat(ServerFlags.config(values(argument))).isNotNull();
                 }
             }
-            case IGNORED ->
-                assertThat(values(argument).notes()).singleElement().asString().endsWith(
-                        "--" + flag.name() + " has no effect: " + flag.text());
+            case IGNORED -> assertThat(values(argument).notes()).containsExactly(
+                    (flag.name().startsWith("bootstrap-defrag") ? "Skipping defragmentation: " : "")
+                            + "--" + flag.name() + " has no effect: " + flag.text());
             case REFUSED -> assertThatThrownBy(() -> values(argument))
                     .isInstanceOf(ConfigException.class)
                     .hasMessage("--" + flag.name() + " is refused: " + flag.text());
