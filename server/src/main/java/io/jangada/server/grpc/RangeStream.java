@@ -29,6 +29,8 @@ final class RangeStream {
     private static final int KEYS_MAX = 10_000;
     /** The size of a sorted answer, which is one message. */
     private static final long SORTED_BYTES_MAX = 4 << 20;
+    /** Stands for that limit; the client gets a text that names it. */
+    private static final EtcdError SORTED_TOO_LARGE = EtcdError.REQUEST_TOO_LARGE;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final LocalMember member;
@@ -121,7 +123,7 @@ final class RangeStream {
             } else if (!RangeReader.isInOrder(request)) {
                 over = true; // A target without an order sorts too. The last key may come first, so there is only one message.
                 part = RangeReader.read(RangeReader.Source.of(view), rest,
-                        new Allowance(SORTED_BYTES_MAX, EtcdError.TOO_MANY_REQUESTS));
+                        new Allowance(SORTED_BYTES_MAX, SORTED_TOO_LARGE));
             } else {
                 part = part(view, rest, Math.min(keys, left));
             }
@@ -152,6 +154,11 @@ final class RangeStream {
 
     private void fail(EtcdError error) {
         over = true;
-        out.onError(error.exception());
+        out.onError(error == SORTED_TOO_LARGE
+                ? Status.RESOURCE_EXHAUSTED
+                        .withDescription("etcdserver: a sorted range stream may have "
+                                + SORTED_BYTES_MAX + " bytes, and this one has more: use Range")
+                        .asRuntimeException()
+                : error.exception());
     }
 }

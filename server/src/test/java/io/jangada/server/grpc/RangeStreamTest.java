@@ -121,13 +121,29 @@ class RangeStreamTest {
     }
 
     @Test
-    void ordersThatEtcdStreamsGiveTheAnswerOfTheRange() {
-        for (RangeRequest request : List.of(
-                everything().setSortOrder(RangeRequest.SortOrder.ASCEND).build(),
-                everything().setSortTarget(RangeRequest.SortTarget.VALUE).build())) {
-            List<RangeResponse> parts = stream(request);
-            assertThat(joined(parts)).isEqualTo(kv.range(request).getKvsList()).hasSize(KEYS);
-            assertThat(parts.getLast().getCount()).isEqualTo(KEYS);
+    void ascendingKeysAreStreamedInParts() {
+        List<RangeResponse> parts = stream(
+                everything().setSortOrder(RangeRequest.SortOrder.ASCEND).build());
+        assertThat(parts).hasSizeGreaterThan(1);
+        assertThat(joined(parts)).isEqualTo(kv.range(everything().build()).getKvsList());
+    }
+
+    @Test
+    void targetWithoutAnOrderSortsUpToALimit(@TempDir Path folder) throws Exception {
+        try (OneMember other = OneMember.start(OneMember.config(folder).build())) {
+            var calls = KVGrpc.newBlockingStub(other.channel());
+            for (String key : List.of("c", "a", "e", "b", "d")) {
+                var ignored = calls.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                        .setValue(ByteString.copyFrom(new byte[1_000_000])).build());
+            }
+            RangeRequest.Builder byAge = everything().setSortTarget(RangeRequest.SortTarget.CREATE);
+
+            assertThatThrownBy(() -> calls.rangeStream(byAge.build()).next())
+                    .hasMessageStartingWith("RESOURCE_EXHAUSTED")
+                    .hasMessageContaining("4194304 bytes");
+            assertThat(calls.rangeStream(byAge.setKeysOnly(true).build()).next().getRangeResponse()
+                    .getKvsList()).extracting(one -> one.getKey().toStringUtf8())
+                    .containsExactly("c", "a", "e", "b", "d");
         }
     }
 
