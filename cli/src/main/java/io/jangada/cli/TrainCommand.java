@@ -85,7 +85,7 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /* Without this, a member with TLS takes twice as long to start. The handshake records both ends, as peers need them. */
+    /* Records the classes of TLS. A member needs both ends of the handshake, since it also dials its peers. */
     private static void trainTls(Path folder) throws Exception {
         List<String> flags = List.of("--data-dir", folder.toString(), "--auto-tls",
                 "--listen-client-urls", "https://127.0.0.1:0", "--advertise-client-urls",

@@ -150,7 +150,7 @@ class LeftoversTest {
             }
             assertThat(traces.thrown).isEmpty();
         }
-        await(() -> threadsBeside(threads).isEmpty()); // An earlier test's Netty may still end its work.
+        await(() -> threadsBeside(threads).isEmpty()); // Netty may still be closing an earlier test's cluster.
         assertThat(threadsBeside(threads)).isEmpty();
     }
 }
