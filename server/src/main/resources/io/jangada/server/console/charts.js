@@ -1,5 +1,5 @@
 // Charts of the last ten minutes that the page was open. The member keeps nothing for them.
-import {h, say} from "./dom.js";
+import {fill, h, say} from "./dom.js";
 import {flows, joined, perSecond, quantile, size, time} from "./figures.js";
 
 const samplesMax = 600;
@@ -81,7 +81,7 @@ export function chartGrid() {
     one.plot?.destroy();
     one.values = lines.map(() => h("strong"));
     one.box = h("div", {"aria-hidden": "true"});
-    one.figure.replaceChildren(h("figcaption", null, h("h3", null, one.title),
+    fill(one.figure, h("figcaption", null, h("h3", null, one.title),
       h("p", null, lines.map(([name], place) => h("span", null, sketch(dashes[place % 5], place), ` ${name} `, one.values[place])))), one.box);
     const quiet = style("ink-quiet"), grid = style("ink-line");
     const axis = {stroke: quiet, grid: {stroke: grid, width: 1}, ticks: {show: false}, font: "12px system-ui"};

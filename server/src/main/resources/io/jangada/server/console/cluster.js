@@ -1,5 +1,5 @@
 // The second view: the members side by side, what has happened, and charts.
-import {facts, h, say} from "./dom.js";
+import {facts, fill, h, say} from "./dom.js";
 import {between, number, quantile, size, time, total} from "./figures.js";
 import {chartGrid} from "./charts.js";
 import {role} from "./flow.js";
@@ -68,13 +68,13 @@ export function clusterView() {
       const leader = cluster.members.find(one => one.figures?.role === "LEADER");
       say(sentence, `${up === all ? (all === 1 ? "The only member answers" : `All ${all} members answer`) : `${up} of ${all} members answer`}; ${
         leader ? `${name(leader.id)} leads.` : "no leader is known."}`);
-      alarms.replaceChildren(...cluster.alarms.map(one =>
+      fill(alarms, ...cluster.alarms.map(one =>
         h("p", {class: "panel problem", role: "alert"}, `Alarm ${one.alarm} of ${name(one.member)}`)));
-      members.replaceChildren(...[...cluster.members].sort((one, other) => one.name.localeCompare(other.name, "en", {numeric: true})).map(one => card(one, cluster, clusterBefore, member)));
+      fill(members, ...[...cluster.members].sort((one, other) => one.name.localeCompare(other.name, "en", {numeric: true})).map(one => card(one, cluster, clusterBefore, member)));
       const text = JSON.stringify(cluster.events) + [...names.values()].join();
       if (text !== told) {
         told = text;
-        events.replaceChildren(...(cluster.events.length === 0 ? [h("li", null, "Nothing has changed.")] : cluster.events.map(event =>
+        fill(events, ...(cluster.events.length === 0 ? [h("li", null, "Nothing has changed.")] : cluster.events.map(event =>
           h("li", null, h("time", {datetime: new Date(event.at).toISOString()}, new Date(event.at).toLocaleTimeString("en", {hourCycle: "h23"})), happened(event, name)))));
       }
       charts.update();

@@ -1,6 +1,6 @@
 // The third view: keys, leases, users and roles, by the JSON API. Edits only where the member's flag allows them.
 import {call, decode, encode, prefixed, stream} from "./api.js";
-import {facts, h, say, table} from "./dom.js";
+import {facts, fill, h, say, table} from "./dom.js";
 import {number, size} from "./figures.js";
 
 const pageSize = 50;
@@ -21,6 +21,8 @@ async function attempt(problem, action) {
 
 const button = (label, onclick, className) => h("button", {type: "button", class: className, onclick}, label);
 const alertLine = () => h("p", {class: "problem", role: "alert"});
+/** Whether saving what the page shows of a value would store the same bytes. */
+const isText = (value = "") => encode(decode(value)) === value;
 const keyText = key => h("span", {class: "key"}, decode(key));
 
 function form(label, submit, ...fields) {
@@ -42,7 +44,7 @@ function keys(edits) {
     const answer = await call("kv/range", {...range, key: from ?? range.key, limit: String(pageSize), keys_only: true});
     const all = [...above, ...(answer.kvs ?? [])];
     const next = answer.more ? btoa(`${atob(all.at(-1).key)}\0`) : null;
-    list.replaceChildren(all.length === 0 ? h("p", null, prefix ? "No key begins like this." : "There are no keys.")
+    fill(list, all.length === 0 ? h("p", null, prefix ? "No key begins like this." : "There are no keys.")
       : table(`${number(above.length + Number(answer.count))} ${prefix ? "keys begin like this" : "keys"}`, ["Key", "Changed at revision", "Versions"], all.map(one =>
         [h("button", {type: "button", class: "link", onclick: () => attempt(problem, () => open(one.key))}, keyText(one.key)),
           one.mod_revision, one.version])),
@@ -53,13 +55,13 @@ function keys(edits) {
     const {kvs, header} = await call("kv/range", {key});
     const one = kvs?.[0];
     const past = h("div"), trouble = alertLine();
-    detail.replaceChildren(h("section", {class: "panel", "aria-label": "A key"}, h("h2", {tabindex: "-1"}, keyText(key)),
+    fill(detail, h("section", {class: "panel", "aria-label": "A key"}, h("h2", {tabindex: "-1"}, keyText(key)),
       one ? [h("pre", null, decode(one.value) || "(empty)"),
         facts([["Created at revision", one.create_revision], ["Changed at revision", one.mod_revision], ["Versions", one.version],
           ["Size", size(atob(one.value ?? "").length)], Number(one.lease ?? 0) !== 0 && ["Lease", hex(one.lease)]])]
         : h("p", null, `There is no such key at revision ${header.revision}.`),
       h("div", {class: "buttons"}, one && button("History", () => attempt(trouble, () => history(one, past))),
-        button("Close", () => detail.replaceChildren())),
+        button("Close", () => fill(detail))),
       trouble, past,
       edits && h("form", {class: "edit", onsubmit: event => {
         event.preventDefault();
@@ -68,11 +70,11 @@ function keys(edits) {
           await open(key);
           await load();
         });
-      }}, h("label", null, "New value", h("textarea", {name: "value", rows: "3"}, one ? decode(one.value) : "")),
+      }}, h("label", null, "New value", h("textarea", {name: "value", rows: "3"}, one && isText(one.value) ? decode(one.value) : "")),
       h("div", {class: "buttons"}, h("button", {class: "main"}, "Save"), one && button("Delete the key", () => attempt(trouble, async () => {
         if (confirm(`Delete ${decode(key)}?`)) {
           await call("kv/deleterange", {key});
-          detail.replaceChildren();
+          fill(detail);
           await load();
         }
       }))))));
@@ -98,7 +100,7 @@ function keys(edits) {
     } catch (error) {
       end = error.message.includes("compacted") ? "Older versions were compacted." : error.message;
     }
-    past.replaceChildren(table("History, newest first", ["Revision", "Value"],
+    fill(past, table("History, newest first", ["Revision", "Value"],
       versions.map(one => [one.mod_revision, h("pre", null, decode(one.value))])), h("p", {class: "quiet"}, end));
   }
 
@@ -108,10 +110,10 @@ function keys(edits) {
     let seen = 0;
     watch?.abort();
     const own = watch = new AbortController();
-    live.replaceChildren(h("section", {class: "panel"}, h("h2", null, "Live changes", prefix ? [" of ", h("span", {class: "key"}, prefix), "…"] : ""), count, events,
+    fill(live, h("section", {class: "panel"}, h("h2", null, "Live changes", prefix ? [" of ", h("span", {class: "key"}, prefix), "…"] : ""), count, events,
       h("div", {class: "buttons"}, button("Stop", () => {
         own.abort();
-        live.replaceChildren();
+        fill(live);
       }))));
     attempt(count, () => stream("watch", {create_request: prefixed(prefix)}, message => {
       for (const event of message.events ?? []) {
@@ -152,7 +154,7 @@ function leases(edits) {
   async function load() {
     const all = (await call("lease/leases")).leases ?? [];
     const known = await Promise.all(all.slice(0, pageSize).map(({ID}) => call("lease/timetolive", {ID, keys: true})));
-    list.replaceChildren(all.length === 0 ? h("p", null, "There are no leases.")
+    fill(list, all.length === 0 ? h("p", null, "There are no leases.")
       : table(all.length > pageSize ? `The first ${pageSize} of ${number(all.length)} leases` : "Leases", ["Lease", "Left", "Keys", edits && "Change"].filter(head => head),
         known.map(one => [h("span", {class: "key"}, hex(one.ID)), `${one.TTL ?? 0} s of ${one.grantedTTL ?? 0} s`,
           one.keys ? h("ul", null, one.keys.map(key => h("li", null, keyText(key)))) : "none",
@@ -189,7 +191,7 @@ function users(edits) {
       }
     }))] : [];
     const heads = (...all) => edits ? [...all, "Change"] : all;
-    list.replaceChildren(h("p", null, enabled ? "Requests need a user." : "Users are not in force: everybody may do everything."),
+    fill(list, h("p", null, enabled ? "Requests need a user." : "Users are not in force: everybody may do everything."),
       names.length > 0 && table("Users", heads("User", "Roles"), known.map(([name, has]) =>
         [name, has.join(", ") || "none", ...remove("Delete", `Delete the user ${name}?`, "auth/user/delete", {name})])),
       roles.length > 0 && table("Roles", heads("Role", "May"), granted.map(([role, has]) =>
@@ -223,7 +225,7 @@ export function dataView({about}) {
     for (const one of choice.children) {
       one.setAttribute("aria-pressed", String(one.textContent === name));
     }
-    place.replaceChildren(parts[name].element);
+    fill(place, parts[name].element);
     parts[name].load();
   };
   choice.append(...Object.keys(parts).map(name => button(name, () => show(name))));

@@ -10,8 +10,13 @@ function build(element, attributes, children) {
       element.setAttribute(name, value);
     }
   }
-  element.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false));
+  fill(element, children);
   return element;
+}
+
+/** Replaces the children of `element`. It leaves out null, undefined and false, which the browser would show as words. */
+export function fill(element, ...children) {
+  element.replaceChildren(...children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false));
 }
 
 /** An HTML element; `onclick` and the like are listeners, true and false switch an attribute on and off. */

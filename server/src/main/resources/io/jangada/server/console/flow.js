@@ -1,5 +1,5 @@
 // The first view: the picture with the traffic of this member, what is inside its parts, and single requests on their way.
-import {facts, h, say} from "./dom.js";
+import {facts, fill, h, say} from "./dom.js";
 import {flows, number, perSecond, quantile, size, summary, time} from "./figures.js";
 import {flowsOf, picture} from "./picture.js";
 import {requests} from "./requests.js";
@@ -70,9 +70,9 @@ export function flowView(context) {
 
   function show() {
     if (!chosen) {
-      detail.replaceChildren(h("p", {class: "quiet"}, "Choose a box to see what is inside it now."));
+      fill(detail, h("p", {class: "quiet"}, "Choose a box to see what is inside it now."));
     } else if (last) {
-      detail.replaceChildren(h("h2", null, chosen), h("p", null, about[chosen]), facts(inside(chosen, last)));
+      fill(detail, h("h2", null, chosen), h("p", null, about[chosen]), facts(inside(chosen, last)));
     }
   }
 

@@ -1,6 +1,6 @@
 // Shows one view at a time, and asks the member once a second for what that view needs, while the page can be seen.
 import {ask, isLoggedIn, login, logout, whenLoginIsNeeded} from "./api.js";
-import {h, say} from "./dom.js";
+import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
 import {clusterView} from "./cluster.js";
 import {dataView} from "./data.js";
@@ -26,7 +26,7 @@ function open() {
   }
   view?.stop?.();
   view = make({about});
-  place.replaceChildren(view.element);
+  fill(place, view.element);
   view.start?.();
   if (answers.member) {
     view.update(answers);
@@ -45,7 +45,7 @@ function askWho() {
   const problem = h("p", {role: "alert", class: "problem"});
   const name = h("input", {name: "user", autocomplete: "username", required: true, autocapitalize: "none"});
   const password = h("input", {name: "password", type: "password", autocomplete: "current-password", required: true});
-  place.replaceChildren(h("form", {class: "login panel", onsubmit: async event => {
+  fill(place, h("form", {class: "login panel", onsubmit: async event => {
     event.preventDefault();
     try {
       await login(name.value, password.value);

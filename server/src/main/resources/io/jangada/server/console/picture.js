@@ -1,5 +1,5 @@
 // The picture of the system: boxes for its parts, a lane for each of the four flows, and dots for what moves on them.
-import {h, s, say} from "./dom.js";
+import {fill, h, s, say} from "./dom.js";
 import {perSecond, summary, time} from "./figures.js";
 
 /** The four flows, in the words of ARCHITECTURE.md. `words` say what each box does on the way. */
@@ -142,7 +142,7 @@ export function picture(select) {
         labels.disk = s("text", {x: 632, y: 535, class: "detail"})] : null,
       Object.entries(plan.boxes).map(([name, frame]) => box(name, frame)),
       flowsOf.map(words), flowsOf.map(label), others(), dots);
-    element.replaceChildren(drawn);
+    fill(element, drawn);
     mark();
   }
 
@@ -177,7 +177,7 @@ export function picture(select) {
     const seconds = Math.min(0.1, (now - lastFrame) / 1000) * speed;
     lastFrame = now;
     if (calm.matches || step) {
-      dots.replaceChildren();
+      fill(dots);
       return;
     }
     for (const dot of [...dots.children]) {

@@ -1,6 +1,6 @@
 // Requests whose way was recorded, and one of them step by step on the picture.
 import {ask, Refused} from "./api.js";
-import {h} from "./dom.js";
+import {fill, h} from "./dom.js";
 import {time} from "./figures.js";
 
 /** Where on the picture a step happens, and what it means. */
@@ -42,7 +42,7 @@ export function requests(drawing, {about}) {
       follow(trace, to);
       list.querySelector(to > at ? "[data-go=next]" : "[data-go=back]")?.focus();
     };
-    list.replaceChildren(
+    fill(list,
       h("h3", null, `${trace.request}, ${time(trace.tookNanos / 1e9)}`), h("pre", null, trace.content),
       h("p", {class: "step", role: "status"}, h("strong", null, `${at + 1} of ${trace.steps.length}: ${step.name}`),
         ` ${text} ${step.member ? `(${step.member}, ` : "("}after ${time(step.nanos / 1e9)}${step.thread ? `, on ${step.thread}` : ""})`),
@@ -75,7 +75,7 @@ export function requests(drawing, {about}) {
           return;
         }
         shown = String(all.map(trace => trace.id));
-        list.replaceChildren(all.length === 0 ? h("p", null, "None yet.") : h("ul", {class: "requests"}, all.map(trace =>
+        fill(list, all.length === 0 ? h("p", null, "None yet.") : h("ul", {class: "requests"}, all.map(trace =>
           h("li", null, h("button", {type: "button", onclick: () => follow(trace, 0)},
             h("strong", null, trace.request), h("span", {class: "text"}, trace.content), h("span", null, time(trace.tookNanos / 1e9)))))));
       } catch (error) {
