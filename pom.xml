@@ -96,6 +96,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <jctools.version>4.0.7</jctools.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <otel.version>1.68.0</otel.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -431,6 +432,11 @@
               </goals>
             </execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

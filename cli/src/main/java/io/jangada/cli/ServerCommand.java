@@ -2,6 +2,7 @@
 package io.jangada.cli;
 
 import io.jangada.cli.log.Logging;
+import io.jangada.cli.tracing.Collector;
 import io.jangada.server.DiskFailedException;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.RebuildNeededException;
@@ -15,6 +16,8 @@ import io.jangada.server.config.LogRotation;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.config.TracingConfig;
+import io.jangada.server.trace.Sampler;
 import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +48,8 @@ final class ServerCommand implements Callable<Integer> {
     private volatile boolean failed;
     /** The main thread writes it at each start; the JVM's shutdown hook reads it. */
     private volatile @Nullable EtcdServer server;
+    /** The main thread writes it before the first start; the JVM's shutdown hook reads it. */
+    private volatile @Nullable Collector collector;
 
     /**
      * Runs the command without picocli, the parser of the other commands: loading picocli would take a tenth of the start. Returns the exit
@@ -94,9 +99,13 @@ final class ServerCommand implements Callable<Integer> {
                 ? "json"
                 : flags.text("log-format"), Logging.FORMATS);
         ServerConfig config = ServerFlags.config(flags);
+        Optional<TracingConfig> tracing = TracingConfig.of(flags);
         log(flags, level, format);
         disableNameCache();
         flags.notes().forEach(LOGGER::warn);
+        if (tracing.isPresent()) {
+            collector = new Collector(tracing.get());
+        }
         server = started(config);
         logStart(config);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
@@ -132,8 +141,9 @@ final class ServerCommand implements Callable<Integer> {
                 "write-only");
     }
 
-    private static EtcdServer started(ServerConfig config) throws StartException {
-        EtcdServer started = EtcdServer.start(config);
+    private EtcdServer started(ServerConfig config) throws StartException {
+        EtcdServer started = EtcdServer.startTraced(config,
+                Objects.requireNonNullElse(collector, Sampler.NONE));
         String systemd = System.getenv().getOrDefault(SystemdNotice.VARIABLE, "");
         CompletableFuture<?> unusedEnd = started.ready()
                 .thenRunAsync(() -> SystemdNotice.ready(systemd));
@@ -176,6 +186,7 @@ final class ServerCommand implements Callable<Integer> {
         if (present != null) {
             LOGGER.info("stopping");
             present.close();
+            Optional.ofNullable(collector).ifPresent(Collector::close);
             LOGGER.info("stopped");
         }
         if (!failed) {

@@ -39,6 +39,7 @@ import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import io.jangada.server.watch.WatchService;
@@ -72,11 +73,12 @@ final class ClientServices implements AutoCloseable {
      * @param peers asks the other members
      * @param traces the timelines of requests
      * @param timelines makes them
+     * @param sampler chooses calls for distributed tracing
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
             CorruptGuard corrupt, LongAnswers answers, ResponseBudget budget,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
-            Timelines timelines) {}
+            Timelines timelines, Sampler sampler) {}
 
     /**
      * The services of a member.
@@ -122,7 +124,7 @@ final class ClientServices implements AutoCloseable {
                 new LeaderGuard(new RequestLoop(loop), () -> member.status().leader() != 0,
                         Duration.ofMillis(config.electionTimeoutMillis())),
                 new SlowRequests(config.limits().warningRequestDuration(), clock::nanos,
-                        parts.timelines()));
+                        parts.timelines(), parts.sampler()));
     }
 
     List<BindableService> services() {

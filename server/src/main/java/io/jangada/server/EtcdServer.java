@@ -61,6 +61,7 @@ import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.metrics.TimedBackend;
+import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import io.netty.channel.EventLoopGroup;
@@ -101,6 +102,7 @@ public final class EtcdServer implements AutoCloseable {
 
     private final ServerConfig config;
     private final UnaryOperator<Network> wires;
+    private final Sampler sampler;
     private final GatedRegistry registry = new GatedRegistry();
     private final ServerLoops loops = new ServerLoops();
     private final EventLoopGroup netty;
@@ -128,9 +130,10 @@ public final class EtcdServer implements AutoCloseable {
     /** The starting thread writes it once; the Netty loops read it. */
     private volatile @Nullable LocalMember member;
 
-    private EtcdServer(ServerConfig config, UnaryOperator<Network> wires) {
+    private EtcdServer(ServerConfig config, UnaryOperator<Network> wires, Sampler sampler) {
         this.config = config;
         this.wires = wires;
+        this.sampler = sampler;
         this.metrics = new ServerMetrics(config.http().extensiveMetrics());
         this.console = new Console(config.http(), metrics);
         this.answers = new LongAnswers(new SecureRandom(), metrics::sent);
@@ -172,7 +175,22 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer start(ServerConfig config, UnaryOperator<Network> wires)
             throws StartException {
-        EtcdServer server = new EtcdServer(config, wires);
+        return started(new EtcdServer(config, wires, Sampler.NONE));
+    }
+
+    /**
+     * Starts a member with distributed tracing.
+     *
+     * @param sampler chooses calls, and gets their timelines
+     * @throws StartException as {@link #start(ServerConfig)}
+     */
+    public static EtcdServer startTraced(ServerConfig config, Sampler sampler)
+            throws StartException {
+        return started(new EtcdServer(config, UnaryOperator.identity(), sampler));
+    }
+
+    private static EtcdServer started(EtcdServer server) throws StartException {
+        ServerConfig config = server.config;
         try {
             if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {
                 config.checkFirstStart();
@@ -297,7 +315,7 @@ public final class EtcdServer implements AutoCloseable {
         console.show(traces);
         ClientServices.Parts parts = new ClientServices.Parts(started, auth, tokens,
                 new LeaderCalls(started, desk, host::ask), corruptGuard, answers, budget,
-                corruption, host::ask, traces, timelines);
+                corruption, host::ask, traces, timelines, sampler);
         if (config.corruption().initialCheck()) {
             corruption.checkInitially(started, isSound -> {
                 if (isSound) {

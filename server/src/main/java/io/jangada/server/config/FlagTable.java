@@ -115,11 +115,11 @@ public final class FlagTable {
             log-rotation-config-json | string | {"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false} | used | A file is full at maxsize MiB. maxage (days) and maxbackups limit the old files, 0 for no limit; localtime for their names; compress by gzip.
             warning-unary-request-duration | duration | 300ms | used | Logs requests that take longer, and keeps their timelines; not streams.
             # Distributed tracing
-            enable-distributed-tracing | bool | false | ignored | nothing is traced
-            distributed-tracing-address | string | localhost:4317 | ignored | nothing is traced
-            distributed-tracing-service-name | string | etcd | ignored | nothing is traced
-            distributed-tracing-instance-id | string | | ignored | nothing is traced
-            distributed-tracing-sampling-rate | number | 0 | ignored | nothing is traced
+            enable-distributed-tracing | bool | false | used | Sends spans of calls to an OpenTelemetry collector; not of streams.
+            distributed-tracing-address | string | localhost:4317 | used | The collector: OTLP over gRPC, without TLS.
+            distributed-tracing-service-name | string | etcd | used | The service in the spans.
+            distributed-tracing-instance-id | string | | used | The instance in the spans; the member's name if not given.
+            distributed-tracing-sampling-rate | number | 0 | used | Traced calls in a million. A client's traceparent header overrides it.
             # Features
             corrupt-check-time | duration | 0s | used | Time between two comparisons of the members' data; 0 for none.
             compact-hash-check-time | duration | 1m | used | Time between two comparisons of the hashes of compactions.

@@ -22,6 +22,7 @@ import io.jangada.server.config.GoDuration;
 import io.jangada.server.trace.Finished;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class SlowRequests implements ServerInterceptor {
     private final long slowNanos;
     private final LongSupplier nanos;
     private final @Nullable Timelines timelines;
+    private final Sampler sampler;
 
     /**
      * Logs calls that take longer than {@code slow}.
@@ -52,13 +54,20 @@ public final class SlowRequests implements ServerInterceptor {
         this.slowNanos = slow.toNanos();
         this.nanos = nanos;
         this.timelines = null;
+        this.sampler = Sampler.NONE;
     }
 
     /** The same. {@code timelines} makes the timelines of slow calls, and of those whose clients want one. */
     public SlowRequests(Duration slow, LongSupplier nanos, Timelines timelines) {
+        this(slow, nanos, timelines, Sampler.NONE);
+    }
+
+    /** The same, and {@code sampler} gets the timelines of the calls that it chooses. */
+    public SlowRequests(Duration slow, LongSupplier nanos, Timelines timelines, Sampler sampler) {
         this.slowNanos = slow.toNanos();
         this.nanos = nanos;
         this.timelines = timelines;
+        this.sampler = sampler;
     }
 
     @Override
@@ -68,10 +77,11 @@ public final class SlowRequests implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         boolean isWanted = timelines != null && headers.containsKey(RequestTrace.WANTED);
-        RequestTrace notes = isWanted ? new RequestTrace() : RequestTrace.NONE;
-        Measured<A, B> measured = new Measured<>(call, notes);
-        ServerCall.Listener<A> listener = isWanted
-                ? Contexts.interceptCall(notes.context(), measured, headers, next)
+        Measured<A, B> measured = new Measured<>(call, isWanted,
+                sampler.sample(call.getMethodDescriptor().getFullMethodName(), headers)
+                        .orElse(null));
+        ServerCall.Listener<A> listener = measured.notes != RequestTrace.NONE
+                ? Contexts.interceptCall(measured.notes.context(), measured, headers, next)
                 : next.startCall(measured, headers);
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
@@ -86,14 +96,19 @@ public final class SlowRequests implements ServerInterceptor {
     private final class Measured<A, B> extends SimpleForwardingServerCall<A, B> {
         private final long begunNanos = nanos.getAsLong();
         private final String begunThread = Thread.currentThread().getName();
-        /** {@link RequestTrace#NONE} unless the client wants a timeline. */
+        /** Whether the client wants the timeline. */
+        private final boolean isWanted;
+        private final Sampler.@Nullable Sample sample;
+        /** {@link RequestTrace#NONE} unless the call is wanted or sampled. */
         private final RequestTrace notes;
         private @Nullable Object request;
         private @Nullable Object response;
 
-        Measured(ServerCall<A, B> call, RequestTrace notes) {
+        Measured(ServerCall<A, B> call, boolean isWanted, Sampler.@Nullable Sample sample) {
             super(call);
-            this.notes = notes;
+            this.isWanted = isWanted;
+            this.sample = sample;
+            notes = isWanted || sample != null ? new RequestTrace() : RequestTrace.NONE;
         }
 
         @Override
@@ -107,16 +122,13 @@ public final class SlowRequests implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            Timelines made = timelines;
-            if (notes == RequestTrace.NONE) {
+            if (!isWanted) {
                 super.close(status, trailers);
             }
             long took = nanos.getAsLong() - begunNanos;
             boolean isSlow = took > slowNanos;
-            if (made != null && notes != RequestTrace.NONE) {
-                closeWithTimeline(made, took, isSlow, status, trailers);
-            } else if (made != null && isSlow) {
-                made.slow(finished(took, RequestTrace.current()));
+            if (timelines != null && (isSlow || notes != RequestTrace.NONE)) {
+                makeTimelines(timelines, took, status, trailers);
             }
             if (isSlow || LOGGER.isDebugEnabled()) {
                 log(isSlow ? LOGGER.atWarn() : LOGGER.atDebug(), Duration.ofNanos(took));
@@ -125,17 +137,22 @@ public final class SlowRequests implements ServerInterceptor {
             response = null; // Frees the memory: the call object exists until the client has received the answer.
         }
 
-        /* The answer is complete, and only its end waits for the timeline. */
-        private void closeWithTimeline(Timelines made, long took, boolean isSlow, Status status,
-                Metadata trailers) {
-            Finished call = finished(took, notes);
-            if (isSlow) {
+        private void makeTimelines(Timelines made, long took, Status status, Metadata trailers) {
+            Finished call = finished(took,
+                    notes == RequestTrace.NONE ? RequestTrace.current() : notes);
+            if (took > slowNanos) {
                 made.slow(call);
             }
-            made.wanted(call, trace -> {
-                trailers.put(RequestTrace.TIMELINE, trace.json().getBytes(StandardCharsets.UTF_8));
-                super.close(status, trailers);
-            });
+            if (sample != null) {
+                made.sampled(call, trace -> sample.ended(status, trace));
+            }
+            if (isWanted) { // The answer is complete, and only its end waits for the timeline.
+                made.wanted(call, trace -> {
+                    trailers.put(RequestTrace.TIMELINE,
+                            trace.json().getBytes(StandardCharsets.UTF_8));
+                    super.close(status, trailers);
+                });
+            }
         }
 
         private Finished finished(long took, RequestTrace taken) {

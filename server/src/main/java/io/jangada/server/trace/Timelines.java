@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -30,6 +31,8 @@ public final class Timelines {
     private static final long LATE_STEPS_NANOS = Duration.ofMillis(20).toNanos();
     /** The shortest time between two timelines of slow requests. It limits the work on an overloaded member. */
     private static final long SLOW_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    /** The timelines of sampled calls that may be in the making at once. It limits the work at a high sampling rate. */
+    private static final int SAMPLED_MAX = 16;
     private static final int ID_BYTES = 16;
 
     /** Asks the other members. */
@@ -47,6 +50,7 @@ public final class Timelines {
     private final Clock clock;
     private final RandomGenerator random;
     private final AtomicLong nextSlowNanos;
+    private final Semaphore sampled = new Semaphore(SAMPLED_MAX);
 
     /**
      * Creates timelines for one member.
@@ -81,6 +85,22 @@ public final class Timelines {
     public void wanted(Finished call, Consumer<Trace> then) {
         loop.schedule(() -> make(call, trace -> {
             traces.addAsked(trace);
+            then.accept(trace);
+        }), LATE_STEPS_NANOS);
+    }
+
+    /**
+     * Passes the timeline of a sampled call to {@code then}, on any thread. If too many are in the making, it has no steps.
+     */
+    public void sampled(Finished call, Consumer<Trace> then) {
+        if (!sampled.tryAcquire()) {
+            then.accept(new Trace(id(), call.method(), call.content(), call.notes().user(), "",
+                    call.day().toString(), call.ended().nanos() - call.received().nanos(),
+                    List.of()));
+            return;
+        }
+        loop.schedule(() -> make(call, trace -> {
+            sampled.release();
             then.accept(trace);
         }), LATE_STEPS_NANOS);
     }

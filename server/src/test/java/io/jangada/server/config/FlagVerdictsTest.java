@@ -40,8 +40,9 @@ class FlagVerdictsTest {
     /** The error when a new member starts with {@code arguments}; empty if it starts. */
     private static String refusal(List<String> arguments) {
         try {
-            ServerFlags.config(FlagValues.of(FlagArguments.parse(arguments), Map.of()))
-                    .checkFirstStart();
+            FlagValues flags = FlagValues.of(FlagArguments.parse(arguments), Map.of());
+            ServerFlags.config(flags).checkFirstStart();
+            var ignored = TracingConfig.of(flags);
             return "";
         } catch (FlagSyntaxException | ConfigException refused) {
             return String.valueOf(refused.getMessage());
