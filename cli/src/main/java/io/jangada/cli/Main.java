@@ -31,6 +31,9 @@ public final class Main {
         if (args.length > 0 && args[0].equals("server")) {
             return ServerCommand.execute(List.of(args).subList(1, args.length));
         }
+        if (args.length > 1 && args[0].equals("doctor") && args[1].equals("server")) {
+            return DoctorServerCommand.execute(List.of(args).subList(2, args.length));
+        }
         Tool tool = Tool.of(args);
         return run(tool,
                 tool.equals(Tool.JANGADA) ? args : Arrays.copyOfRange(args, 1, args.length));

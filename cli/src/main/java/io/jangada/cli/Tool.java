@@ -7,6 +7,7 @@ import io.jangada.cli.command.CheckCommand;
 import io.jangada.cli.command.CompactionCommand;
 import io.jangada.cli.command.DefragCommand;
 import io.jangada.cli.command.DelCommand;
+import io.jangada.cli.command.DoctorCommand;
 import io.jangada.cli.command.DowngradeCommand;
 import io.jangada.cli.command.ElectCommand;
 import io.jangada.cli.command.EndpointCommand;
@@ -53,7 +54,7 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     private static final List<Class<?>> OF_ETCDUTL = List.of(SnapshotCommand.class,
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
-    private static final List<Class<?>> OURS = List.of(TraceCommand.class);
+    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);
     private static final List<Class<?>> OF_THE_BUILD = List.of(TrainCommand.class,

@@ -3,18 +3,10 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
-import io.jangada.server.EtcdServer;
-import io.jangada.server.config.FlagArguments;
-import io.jangada.server.config.FlagValues;
-import io.jangada.server.config.ServerFlags;
 import io.jangada.server.trace.Trace;
 import io.jangada.server.trace.Traces;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,20 +20,11 @@ class TraceCommandTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
     @SuppressWarnings("NullAway.Init") // Set in start().
-    private EtcdServer server;
-    private String endpoint = "";
+    private ServerHere server;
 
     @BeforeEach
     void start() throws Exception {
-        List<Integer> ports = FreePorts.reserve(2);
-        endpoint = "127.0.0.1:" + ports.get(0);
-        String peer = "http://127.0.0.1:" + ports.get(1);
-        server = EtcdServer.start(ServerFlags.config(FlagValues.of(FlagArguments.parse(List.of(
-                "--name=m1", "--data-dir=" + folder, "--listen-client-urls=http://" + endpoint,
-                "--advertise-client-urls=http://" + endpoint, "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer, "--initial-cluster=m1=" + peer,
-                "--bcrypt-cost=4", "--warning-unary-request-duration=0")), Map.of())));
-        server.ready().get(1, TimeUnit.MINUTES);
+        server = new ServerHere(folder, "--warning-unary-request-duration=0");
     }
 
     @AfterEach
@@ -50,12 +33,7 @@ class TraceCommandTest {
     }
 
     private String run(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("--endpoints=" + endpoint,
-                "--command-timeout=60s"));
-        all.addAll(List.of(arguments));
-        Program.Result result = Program.here(all.toArray(new String[0]));
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        return result.output();
+        return server.output(arguments);
     }
 
     @Test

@@ -89,12 +89,8 @@ final class DataDirectory implements AutoCloseable {
         TwinFile file = new TwinFile(directory, IDENTITY);
         Disk disk = new FileDisk();
         try {
-            boolean isNew = !file.exists();
-            if (isNew && Files.isDirectory(directory) && !hasNoMember(directory)) {
-                throw new StartException("data directory " + dataDir
-                        + " has data that is not Jangada's: choose another --data-dir");
-            }
-            if (isNew) {
+            refuseForeignData(dataDir);
+            if (!file.exists()) {
                 beginning.check();
             }
             disk.createDirectories(directory);
@@ -113,6 +109,23 @@ final class DataDirectory implements AutoCloseable {
         } catch (IOException failed) {
             throw new StartException("data directory " + dataDir + " cannot be used: "
                     + failed.getClass().getSimpleName() + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Throws if {@link #open} would find foreign data, or another process. Changes nothing. */
+    static void check(Path dataDir) throws StartException, IOException {
+        refuseForeignData(dataDir);
+        Path directory = dataDir.resolve("member");
+        if (Files.exists(directory.resolve(LOCK))) {
+            lock(directory, dataDir).close();
+        }
+    }
+
+    private static void refuseForeignData(Path dataDir) throws StartException, IOException {
+        Path directory = dataDir.resolve("member");
+        if (!hasMember(dataDir) && Files.isDirectory(directory) && !hasNoMember(directory)) {
+            throw new StartException("data directory " + dataDir
+                    + " has data that is not Jangada's: choose another --data-dir");
         }
     }
 

@@ -224,7 +224,9 @@ public final class EtcdServer implements AutoCloseable {
         TlsContexts clientTls = tls.clients().orElse(null);
         for (ServerUrl url : config.listenPeerUrls()) {
             try {
-                Listening.at(url).probe();
+                Listening at = Listening.at(url);
+                at.clear();
+                at.check();
             } catch (IOException busy) {
                 throw new StartException("cannot listen on peer URL " + url + ": "
                         + busy.getMessage(), busy);

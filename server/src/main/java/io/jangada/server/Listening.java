@@ -65,17 +65,21 @@ record Listening(SocketAddress address, Class<? extends ServerChannel> channel,
      */
     void clear() throws IOException {
         for (Path socket : files) {
-            clear(socket);
+            if (isLeftOver(socket)) {
+                Files.delete(socket);
+            }
         }
     }
 
     /**
-     * Checks that this process could listen there now.
+     * Checks that this process could listen there now. Changes nothing.
      *
      * @throws IOException if it cannot
      */
-    void probe() throws IOException {
-        clear();
+    void check() throws IOException {
+        for (Path socket : files) {
+            boolean ignored = isLeftOver(socket);
+        }
         if (address instanceof InetSocketAddress) {
             try (ServerSocket probe = new ServerSocket()) {
                 probe.setReuseAddress(true);
@@ -84,20 +88,20 @@ record Listening(SocketAddress address, Class<? extends ServerChannel> channel,
         }
     }
 
-    private static void clear(Path socket) throws IOException {
+    /** Whether an ended process has left {@code socket}; false if there is no such file. Throws if the file is in the way. */
+    private static boolean isLeftOver(Path socket) throws IOException {
         try {
             if (!Files.readAttributes(socket, BasicFileAttributes.class,
                     LinkOption.NOFOLLOW_LINKS).isOther()) {
                 throw new BindException(socket + " exists and is not a socket");
             }
         } catch (NoSuchFileException free) {
-            return;
+            return false;
         }
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(socket));
         } catch (SocketException nobody) {
-            Files.delete(socket);
-            return;
+            return true;
         }
         throw new BindException("another process listens at " + socket);
     }

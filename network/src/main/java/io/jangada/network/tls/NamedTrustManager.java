@@ -61,7 +61,8 @@ final class NamedTrustManager extends X509ExtendedTrustManager {
         CertificateNames.requireFor(host(dialed), chain[0]);
     }
 
-    private void check(X509Certificate[] chain, TrustedPaths.Role role)
+    /** Checks all that does not depend on the connection. */
+    void check(X509Certificate[] chain, TrustedPaths.Role role)
             throws CertificateException {
         paths.check(chain, role);
         revoked.check(chain);

@@ -19,6 +19,9 @@ import java.util.TreeSet;
  * @param notes lines for the log about values that have no effect or were replaced
  */
 public record FlagValues(Map<String, String> given, List<String> notes) {
+    /** The beginning of the note that names the configuration file. */
+    public static final String USING_FILE = "using the configuration in ";
+
     private static final List<String> PREFIXES = List.of("JANGADA_", "ETCD_");
     private static final String ETCD = "ETCD_";
     /** Before etcd 3.6, many flags had this prefix. */
@@ -51,9 +54,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
         } else {
             ConfigFile read = ConfigFile.read(Path.of(file));
             given = read.values();
-            notes.add(
-                    "using the configuration in " + file
-                            + ": other flags and variables are ignored");
+            notes.add(USING_FILE + file + ": other flags and variables are ignored");
             read.unknown().forEach(key -> notes.add(file + " has an unknown key: " + key));
         }
         Map<String, String> corrected = new LinkedHashMap<>();

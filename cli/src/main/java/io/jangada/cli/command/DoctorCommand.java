@@ -1,0 +1,37 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.command;
+
+import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.doctor.ClusterChecks;
+import io.jangada.cli.doctor.Findings;
+import io.jangada.cli.doctor.Survey;
+import io.jangada.cli.print.CommandFailure;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Checks a running cluster. {@code doctor server} has the flags of a member, so the program handles it beside {@code server}. */
+@Command(name = "doctor", description = {
+    "Check a cluster, or a member before it starts, and say what to do.",
+    "",
+    "jangada doctor               the cluster: quorum, lag, space, alarms, versions, clocks",
+    "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
+    "                             directory, fsync, clock, open files, ports, names, certificates",
+    "",
+    "Exit code: 0 if all is well, 1 for a problem, 3 for warnings only."}, mixinStandardHelpOptions = true)
+public final class DoctorCommand implements Callable<Integer> {
+    @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        return client.run((etcd, printer) -> {
+            Findings findings = new ClusterChecks(Survey.of(etcd)).findings();
+            printer.print(findings);
+            if (findings.exitCode() != 0) {
+                throw CommandFailure.ofProgram("", findings.exitCode());
+            }
+        });
+    }
+}

@@ -1,0 +1,106 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.doctor;
+
+import io.jangada.server.Preflight;
+import io.jangada.server.config.Bootstrap;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.InitialClusterState;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerUrl;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks a member's ports, and the names by which the members find each other. It connects to no other machine. Blocks for the DNS. */
+final class AddressChecks {
+    private final Preflight preflight;
+    private final ServerConfig config;
+    private final boolean isFirstStart;
+
+    /** @param isFirstStart whether the member will use the flags for the initial cluster */
+    AddressChecks(Preflight preflight, boolean isFirstStart) {
+        this.preflight = preflight;
+        this.config = preflight.config();
+        this.isFirstStart = isFirstStart;
+    }
+
+    List<Finding> run() {
+        return Stream.concat(ports().stream(), names().stream()).toList();
+    }
+
+    private List<Finding> ports() {
+        List<ServerUrl> urls = Stream.of(config.listenPeerUrls(), config.listenClientUrls(),
+                config.http().listenClientHttpUrls(), config.http().listenMetricsUrls())
+                .flatMap(List::stream).toList();
+        return Findings.or(urls.stream().flatMap(url -> preflight.obstacle(url).stream()
+                .map(why -> Finding.problem("ports", "cannot listen at " + url + ": " + why,
+                        "Choose an address of this machine and a free port; ss -ltnp shows the"
+                                + " ports in use.")))
+                .toList(), Finding.ok("ports", "the member can listen at " + urls));
+    }
+
+    private List<Finding> names() {
+        List<ServerUrl> peers = !isFirstStart
+                ? List.of()
+                : Stream.concat(config.initialAdvertisePeerUrls().stream(),
+                        config.initialCluster().values().stream().flatMap(List::stream)).toList();
+        Map<ServerUrl, Optional<InetAddress>> addresses = new LinkedHashMap<>();
+        Stream.concat(config.advertiseClientUrls().stream(), peers.stream())
+                .filter(url -> !url.isSocket())
+                .forEach(url -> addresses.computeIfAbsent(url, AddressChecks::lookUp));
+        boolean spansMachines = peers.stream()
+                .flatMap(url -> addresses.getOrDefault(url, Optional.empty()).stream())
+                .anyMatch(at -> !at.isLoopbackAddress() && !at.isAnyLocalAddress());
+        List<Finding> found = new ArrayList<>();
+        addresses.forEach((url, address) -> name(url, address.orElse(null), spansMachines)
+                .ifPresent(found::add));
+        // With an unknown name, this check would wait for it as long as a start does.
+        if (isFirstStart && addresses.values().stream().allMatch(Optional::isPresent)) {
+            initialCluster().ifPresent(found::add);
+        }
+        return Findings.or(found, Finding.ok("names", "all advertised URLs have an address"));
+    }
+
+    private static Optional<InetAddress> lookUp(ServerUrl url) {
+        try {
+            return Optional.of(InetAddress.getByName(url.hostPort().host()));
+        } catch (UnknownHostException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Finding> name(ServerUrl url, @Nullable InetAddress address,
+            boolean spansMachines) {
+        if (address == null) {
+            return Optional.of(Finding.warning("names", url + " has no address",
+                    "Correct the name, or add it to the DNS. The members wait for it."));
+        }
+        boolean isLocal = address.isLoopbackAddress() || address.isAnyLocalAddress();
+        return isLocal && spansMachines
+                ? Optional.of(Finding.warning("names",
+                        url + " leads to " + address.getHostAddress()
+                                + ", which other machines cannot reach",
+                        "Advertise an address of this machine that the others can reach."))
+                : Optional.empty();
+    }
+
+    private Optional<Finding> initialCluster() {
+        try {
+            config.checkFirstStart();
+        } catch (ConfigException invalid) {
+            return Optional.of(StartChecks.invalid(invalid));
+        }
+        int count = config.initialCluster().size();
+        boolean founds = config.initialClusterState() == InitialClusterState.NEW
+                && config.bootstrap() instanceof Bootstrap.InitialCluster;
+        return founds && count % 2 == 0
+                ? Optional.of(ClusterChecks.evenVoters(count))
+                : Optional.empty();
+    }
+}

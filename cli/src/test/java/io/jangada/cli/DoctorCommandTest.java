@@ -1,0 +1,148 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.network.FreePorts;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TestAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code jangada doctor} with real directories, ports, certificates and a member. Warnings about this machine's disk or limits may come. */
+class DoctorCommandTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit sets it.
+    private Path folder;
+
+    private static Program.Result doctorServer(List<String> flags) {
+        return Program.here(Stream.concat(Stream.of("doctor", "server"), flags.stream())
+                .toArray(String[]::new));
+    }
+
+    /* No disk is so slow that a force takes this election timeout. */
+    private Program.Result doctorServer(String... more) throws IOException {
+        List<String> flags = ServerHere.flags(folder.resolve("data"), more);
+        flags.add("--election-timeout=50000");
+        return doctorServer(flags);
+    }
+
+    private static List<String> problems(Program.Result result) {
+        List<String> problems = result.output().lines().filter(line -> line.startsWith("problem"))
+                .map(line -> line.replaceAll(" +", " ")).toList();
+        assertThat(result.exitCode() == 1).as(result.output()).isEqualTo(!problems.isEmpty());
+        return problems;
+    }
+
+    @Test
+    void aSoundMachinePassesAndKeepsNoFile() throws IOException {
+        Program.Result result = doctorServer();
+        assertThat(problems(result)).isEmpty();
+        assertThat(result.output()).containsSubsequence("flags", "has no member yet", "directory",
+                "space",
+                "fsync", "clock", "open files", "ports", "names");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aRunningMemberIsSoundAndHoldsItsDirectoryAndPorts() throws Exception {
+        try (ServerHere server = new ServerHere(folder)) {
+            assertThat(server.output("doctor")).containsSubsequence("1 of 1 answer", "m1 leads",
+                    "lag",
+                    "space", "alarms", "versions", "all agree with this machine");
+            assertThat(problems(doctorServer(server.flags())))
+                    .anyMatch(line -> line.contains("in use by another process"))
+                    .filteredOn(line -> line.endsWith("address already in use")).hasSize(2);
+        }
+    }
+
+    @Test
+    void anAlarmIsAProblemAndAMemberThatNeverStartedAWarning() throws Exception {
+        try (ServerHere server = new ServerHere(folder, "--quota-backend-bytes=1000000")) {
+            server.output("member", "add", "m2", "--learner",
+                    "--peer-urls=http://127.0.0.1:" + FreePorts.reserve(1).getFirst());
+            Program.Result warned = server.run("doctor", "-w", "json");
+            assertThat(warned.exitCode()).as(warned.output()).isEqualTo(3);
+            assertThat(warned.output()).contains("{\"level\":\"warning\",\"check\":\"members\"",
+                    "has never started");
+
+            assertThat(server.run("put", "a", "b".repeat(1_100_000)).output())
+                    .contains("space exceeded");
+            assertThat(problems(server.run("doctor"))).singleElement().asString()
+                    .contains("NOSPACE on m1");
+        }
+    }
+
+    @Test
+    void noAnswerIsAProblemThatNamesTheEndpoint() throws IOException {
+        String endpoint = "127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        assertThat(problems(
+                Program.here("doctor", "--endpoints=" + endpoint, "--command-timeout=200ms")))
+                .singleElement().asString().contains(endpoint);
+    }
+
+    @Tag("thorough")
+    @Test
+    void directoriesAndFlagsThatAStartWouldRefuseAreProblems() throws IOException {
+        assertThat(problems(doctorServer("--heartbeat-interval=20000"))).singleElement().asString()
+                .contains("at least 5 times");
+        assertThat(problems(doctorServer("--initial-cluster=other=http://127.0.0.1:1")))
+                .singleElement()
+                .asString().contains("does not name this member");
+        Files.createDirectories(folder.resolve("data/member/foreign"));
+        assertThat(problems(doctorServer())).singleElement().asString().contains("not Jangada's");
+        Path file = Files.createFile(folder.resolve("file"));
+        assertThat(problems(doctorServer("--data-dir=" + file.resolve("data")))).isNotEmpty()
+                .allMatch(line -> line.contains(file.toString()));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aLoopbackAddressAmongOtherMachinesIsAWarning() throws IOException {
+        assertThat(doctorServer("--initial-advertise-peer-urls=http://192.0.2.1:1",
+                "--initial-cluster=m1=http://192.0.2.1:1,m2=http://192.0.2.2:1").output())
+                .contains("leads to 127.0.0.1, which other machines cannot reach",
+                        "2 voters survive no more");
+    }
+
+    @Tag("thorough")
+    @Test
+    void certificatesAreCheckedAsTheOtherEndWould() throws IOException {
+        TestAuthority ours = new TestAuthority(folder, "ours");
+        TestAuthority theirs = new TestAuthority(folder, "theirs");
+        PeerTls good = ours.mutual("good", "127.0.0.1");
+
+        Program.Result accepted = withPeerFiles(good.certificateFile(), good.keyFile(), ours);
+        assertThat(problems(accepted)).isEmpty();
+        assertThat(accepted.output()).as("it is valid for a day")
+                .containsPattern("warning +certificates .* expires at");
+        assertThat(problem(ours.mutual("named", "elsewhere"), ours))
+                .contains("is not for 127.0.0.1");
+        assertThat(problem(ours.expired("old", "127.0.0.1"), ours)).contains("expired");
+        assertThat(problem(good, theirs)).contains("peers will refuse it");
+        assertThat(problems(
+                withPeerFiles(good.certificateFile(), ours.mutual("other").keyFile(), ours)))
+                .singleElement().asString().contains("other-key.pem");
+    }
+
+    private String problem(PeerTls files, TestAuthority trusted) throws IOException {
+        List<String> problems = problems(
+                withPeerFiles(files.certificateFile(), files.keyFile(), trusted));
+        assertThat(problems).hasSize(1);
+        return problems.getFirst();
+    }
+
+    private Program.Result withPeerFiles(Path certificate, Path key, TestAuthority trusted)
+            throws IOException {
+        String url = "https://127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        return doctorServer("--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url,
+                "--peer-cert-file=" + certificate, "--peer-key-file=" + key,
+                "--peer-trusted-ca-file=" + trusted.file());
+    }
+}
