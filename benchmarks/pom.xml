@@ -9,7 +9,7 @@
   </parent>
   <artifactId>jangada-benchmarks</artifactId>
   <name>Jangada benchmarks</name>
-  <description>JMH benchmarks, the load generator, and the library beside other ones</description>
+  <description>JMH benchmarks, and the library beside other ones</description>
   <properties>
     <release.skip>true</release.skip>
     <ratis.version>3.3.0</ratis.version>
@@ -38,14 +38,6 @@
     <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-checker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.jangada</groupId>
-      <artifactId>jangada-etcd-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.command.AlarmCommand;
 import io.jangada.cli.command.AuthCommand;
+import io.jangada.cli.command.BenchCommand;
 import io.jangada.cli.command.CheckCommand;
 import io.jangada.cli.command.CompactionCommand;
 import io.jangada.cli.command.DefragCommand;
@@ -54,7 +55,8 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     private static final List<Class<?>> OF_ETCDUTL = List.of(SnapshotCommand.class,
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
-    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class);
+    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
+            BenchCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);
     private static final List<Class<?>> OF_THE_BUILD = List.of(TrainCommand.class,

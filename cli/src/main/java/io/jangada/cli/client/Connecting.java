@@ -2,6 +2,7 @@
 package io.jangada.cli.client;
 
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,9 +32,14 @@ record Connecting(ClientTls tls, long requestTimeoutMillis, long dialTimeoutMill
 
     /** A connection that is opened when it is first used. */
     ManagedChannel channel(String endpoint) {
+        return prepare(endpoint).intercept(sizes).build();
+    }
+
+    /** The same, to be finished by the caller. It does not check the size of requests. */
+    ManagedChannelBuilder<?> prepare(String endpoint) {
         return tls.prepare(endpoint).maxInboundMessageSize(sizes.responseBytesMax())
-                .maxInboundMetadataSize(METADATA_BYTES_MAX).intercept(sizes)
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .keepAliveTime(keepaliveMillis, TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(keepaliveTimeoutMillis, TimeUnit.MILLISECONDS).build();
+                .keepAliveTimeout(keepaliveTimeoutMillis, TimeUnit.MILLISECONDS);
     }
 }

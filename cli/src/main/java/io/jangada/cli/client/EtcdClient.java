@@ -4,9 +4,11 @@ package io.jangada.cli.client;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
@@ -48,8 +50,8 @@ public final class EtcdClient implements AutoCloseable {
     private final Credentials credentials;
     /** The endpoint that answered first; empty until the client has chosen one. */
     private String serving = "";
-    /** The connections with the user's token, created at their first use. */
-    private final Map<String, Channel> authenticated = new LinkedHashMap<>();
+    /** The user's token for each endpoint, from its first use on. */
+    private final Map<String, List<ClientInterceptor>> tokens = new LinkedHashMap<>();
 
     /**
      * A client without TLS and user.
@@ -184,7 +186,7 @@ public final class EtcdClient implements AutoCloseable {
         var order = new ArrayList<>(channels.keySet());
         Collections.rotate(order, -1 - order.indexOf(serving));
         channels.values().forEach(ManagedChannel::resetConnectBackoff);
-        authenticated.clear(); // A restarted member has forgotten its tokens.
+        tokens.clear(); // A restarted member has forgotten its tokens.
         try {
             return order.stream().filter(this::answers).findFirst().map(endpoint -> {
                 serving = endpoint;
@@ -269,14 +271,28 @@ public final class EtcdClient implements AutoCloseable {
         }
     }
 
-    private synchronized Channel channel(String endpoint) {
-        if (!credentials.isGiven()) {
-            return plain(endpoint);
-        }
-        return authenticated.computeIfAbsent(endpoint, this::authenticate);
+    /**
+     * Prepares one more connection to {@code endpoint}, with the user's token. The caller closes it.
+     *
+     * @throws StatusRuntimeException if the log-in gets no answer there
+     * @throws CommandFailure if the log-in is refused
+     */
+    public ManagedChannelBuilder<?> prepare(String endpoint) {
+        return connecting.prepare(endpoint).intercept(token(endpoint));
     }
 
-    private Channel authenticate(String endpoint) {
+    private Channel channel(String endpoint) {
+        return ClientInterceptors.intercept(plain(endpoint), token(endpoint));
+    }
+
+    /** Adds the user's token to each call; empty if there is no user, or the cluster needs none. */
+    private synchronized List<ClientInterceptor> token(String endpoint) {
+        return credentials.isGiven()
+                ? tokens.computeIfAbsent(endpoint, this::authenticate)
+                : List.of();
+    }
+
+    private List<ClientInterceptor> authenticate(String endpoint) {
         try {
             var headers = new Metadata();
             headers.put(TOKEN, credentials.token().isEmpty()
@@ -286,11 +302,10 @@ public final class EtcdClient implements AutoCloseable {
                                             .setPassword(credentials.password()).build())
                             .getToken()
                     : credentials.token());
-            return ClientInterceptors.intercept(plain(endpoint),
-                    MetadataUtils.newAttachHeadersInterceptor(headers));
+            return List.of(MetadataUtils.newAttachHeadersInterceptor(headers));
         } catch (StatusRuntimeException refused) {
             if (AUTH_IS_OFF.equals(refused.getStatus().getDescription())) {
-                return plain(endpoint);
+                return List.of();
             }
             if (AUTH_FAILED.equals(refused.getStatus().getDescription())) {
                 throw CommandFailure.badConnection(AUTH_FAILED);

@@ -28,12 +28,17 @@ final class Progress {
 
     /** Shows that {@code done} of {@code all} bytes are done. */
     void show(long done, long all) {
+        show(done, all, GoText.size(all));
+    }
+
+    /** Shows that {@code done} of {@code all} are done; {@code whole} is {@code all} with its unit. */
+    void show(long done, long all, String whole) {
         long percent = all == 0 ? PERCENT : done * PERCENT / all;
         if (shown && percent != lastPercent) {
             lastPercent = percent;
             int bars = (int) (percent * WIDTH / PERCENT);
             out.print("\r" + what + " [" + "=".repeat(bars) + " ".repeat(WIDTH - bars) + "] "
-                    + percent + " % of " + GoText.size(all));
+                    + percent + " % of " + whole);
             out.flush();
         }
     }

@@ -42,6 +42,13 @@ public final class Printer {
         lines.writeTo(out);
     }
 
+    /** Prints {@code table}, in every format. */
+    public void print(Table table) {
+        var lines = new Lines(hex);
+        table.printTo(lines);
+        lines.writeTo(out);
+    }
+
     /** Prints {@code text} on a line of its own, in every format. */
     public void say(String text) {
         new Lines(hex).line(text).writeTo(out);

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.load;
+package io.jangada.cli.bench;
 
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -18,21 +18,20 @@ final class ClosedLoop implements Loop {
 
     private final Connections connections;
     private final Requests requests;
-    private final Measurement measurement;
+    private final Requests.Completion results;
     private final Timeline timeline;
     private final AtomicLong inFlight = new AtomicLong();
     private final List<Client> clients = new ArrayList<>();
     private volatile boolean stopped; // Written by the main thread, read by the event loops.
 
-    ClosedLoop(int clientCount, long seed, Connections connections, Requests requests,
-            Measurement measurement,
-            Timeline timeline) {
+    ClosedLoop(Pace.Closed pace, Connections connections, Requests requests,
+            Requests.Completion results, Timeline timeline) {
         this.connections = connections;
         this.requests = requests;
-        this.measurement = measurement;
+        this.results = results;
         this.timeline = timeline;
-        var seeds = new SplittableRandom(seed);
-        for (int i = 0; i < clientCount; i++) {
+        var seeds = new SplittableRandom(requests.seed());
+        for (int i = 0; i < pace.inFlightMax(); i++) {
             clients.add(new Client(i, seeds.split()));
         }
     }
@@ -45,6 +44,11 @@ final class ClosedLoop implements Loop {
     @Override
     public void stop() {
         stopped = true;
+    }
+
+    @Override
+    public void close() {
+        stop();
     }
 
     @Override
@@ -71,11 +75,11 @@ final class ClosedLoop implements Loop {
 
         @Override
         public void completed(long startNanos, Status status) {
+            results.completed(startNanos, status);
             inFlight.decrementAndGet();
-            measurement.completed(startNanos, timeline.nanos(), status);
             if (status.isOk()) {
                 next();
-            } else {
+            } else if (!stopped) {
                 // An unreachable server causes immediate errors. Without a pause, the clients would
                 // send a million requests per second.
                 connections.later(this::next, PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);

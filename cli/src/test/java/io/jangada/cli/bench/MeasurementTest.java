@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.load;
+package io.jangada.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.jangada.benchmarks.load.Measurement.CountedBy;
+import io.jangada.cli.bench.Measurement.CountedBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

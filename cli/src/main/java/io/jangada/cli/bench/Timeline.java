@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.load;
+package io.jangada.cli.bench;
 
 /**
  * Measures nanoseconds since the program's start. They are never negative, so they can be compared

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.load;
+package io.jangada.cli.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -11,7 +11,10 @@ import java.util.random.RandomGenerator;
  * A range of numbered keys of equal length. Thread-safe: the sequence is an atomic counter, and the
  * caller provides the random numbers.
  */
-final class Keys {
+public final class Keys {
+    /** The most keys that twelve digits can number, with one more for their end. */
+    public static final long COUNT_MAX = 999_999_999_999L;
+
     private static final int DIGITS = 12;
 
     private final byte[] prefix;
@@ -20,12 +23,13 @@ final class Keys {
     private final AtomicLong sequence = new AtomicLong();
 
     /** The order in which a run uses the keys. */
-    enum Order {
+    public enum Order {
         SEQUENTIAL, RANDOM
     }
 
-    Keys(String prefix, long keyCount, Order order) {
-        if (keyCount < 1 || keyCount >= 1_000_000_000_000L) {
+    /** {@code keyCount} keys, from 1 to {@link #COUNT_MAX}. */
+    public Keys(String prefix, long keyCount, Order order) {
+        if (keyCount < 1 || keyCount > COUNT_MAX) {
             throw new IllegalArgumentException(
                     "key count must be between 1 and 10^12: " + keyCount);
         }
@@ -45,8 +49,13 @@ final class Keys {
         };
     }
 
+    /** The first key after all of them. */
+    public ByteString end() {
+        return key(keyCount);
+    }
+
     /** The key {@code number}: the prefix and twelve decimal digits. */
-    ByteString key(long number) {
+    public ByteString key(long number) {
         byte[] key = new byte[prefix.length + DIGITS];
         System.arraycopy(prefix, 0, key, 0, prefix.length);
         long rest = number;

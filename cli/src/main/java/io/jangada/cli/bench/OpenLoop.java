@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.load;
+package io.jangada.cli.bench;
 
 import io.grpc.Status;
 import java.util.SplittableRandom;
@@ -20,22 +20,21 @@ final class OpenLoop implements Loop, Requests.Completion {
     private final SplittableRandom random;
     private final Connections connections;
     private final Requests requests;
-    private final Measurement measurement;
+    private final Requests.Completion results;
     private final Timeline timeline;
     private final AtomicLong inFlight = new AtomicLong();
     private final Thread pacer = new Thread(this::pace, "load-pacer");
     private volatile long stopNanos = Long.MAX_VALUE; // Written by the main thread, read by the pacer.
     private volatile long nextDueNanos; // Written by the pacer, read by the main thread.
 
-    OpenLoop(double perSecond, int inFlightMax, long seed, Connections connections,
-            Requests requests,
-            Measurement measurement, Timeline timeline) {
-        this.perSecond = perSecond;
-        this.inFlightMax = inFlightMax;
-        this.random = new SplittableRandom(seed);
+    OpenLoop(Pace.Fixed pace, Connections connections, Requests requests,
+            Requests.Completion results, Timeline timeline) {
+        this.perSecond = pace.perSecond();
+        this.inFlightMax = pace.inFlightMax();
+        this.random = new SplittableRandom(requests.seed());
         this.connections = connections;
         this.requests = requests;
-        this.measurement = measurement;
+        this.results = results;
         this.timeline = timeline;
         pacer.setDaemon(true);
     }
@@ -53,6 +52,11 @@ final class OpenLoop implements Loop, Requests.Completion {
     @Override
     public void stop() {
         stopNanos = timeline.nanos();
+    }
+
+    @Override
+    public void close() {
+        stopNanos = 0;
     }
 
     /** This includes the requests that are due but not sent yet. */
@@ -87,7 +91,7 @@ final class OpenLoop implements Loop, Requests.Completion {
 
     @Override
     public void completed(long startNanos, Status status) {
+        results.completed(startNanos, status);
         inFlight.decrementAndGet();
-        measurement.completed(startNanos, timeline.nanos(), status);
     }
 }
