@@ -673,6 +673,7 @@
         <!-- Its browser driver has 200 MB. -->
         <module>console-test</module>
         <module>integrations</module>
+        <module>packages</module>
       </modules>
       <properties>
         <!-- A folder of their own, or Maven would not compile the tests again. -->
@@ -688,6 +689,13 @@
       <id>integrations</id>
       <modules>
         <module>integrations</module>
+      </modules>
+    </profile>
+    <!-- See packages/README.md. -->
+    <profile>
+      <id>packages</id>
+      <modules>
+        <module>packages</module>
       </modules>
     </profile>
     <!-- What Maven Central asks for: RELEASING.md. -->

@@ -14,13 +14,14 @@ major() {
   echo "$version"
 }
 
-# JAVA_HOME, then the java on the PATH, then the newest under the usual folders.
+# The package's own runtime, then JAVA_HOME, then the java on the PATH, then the newest under the usual folders.
 find_java() {
   local candidate version best="" best_version=20
-  if [ -n "${JAVA_HOME:-}" ]; then
-    version=$(major "$JAVA_HOME")
-    if [ "${version:-0}" -ge 21 ]; then java_home=$JAVA_HOME; java_version=$version; return; fi
-  fi
+  for candidate in "$home/runtime" "${JAVA_HOME:-/nonexistent}"; do
+    [ -d "$candidate" ] || continue
+    version=$(major "$candidate")
+    if [ "${version:-0}" -ge 21 ]; then java_home=$candidate; java_version=$version; return; fi
+  done
   if candidate=$(command -v java); then
     candidate=$(dirname "$(dirname "$(readlink -f "$candidate")")")
     version=$(major "$candidate")

@@ -1,0 +1,63 @@
+# Alerts for Prometheus. Give each cluster a job of its own, with "jangada" in its name.
+groups:
+  - name: jangada
+    rules:
+      - alert: JangadaMemberDown
+        expr: up{job=~".*jangada.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Start it, or read its log."
+      - alert: JangadaNoMajority
+        expr: sum by (job) (up{job=~".*jangada.*"}) * 2 <= count by (job) (up{job=~".*jangada.*"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Half or more of the members of {{ $labels.job }} are down. Start them."
+      - alert: JangadaNoLeader
+        expr: etcd_server_has_leader{job=~".*jangada.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader. Run jangada doctor."
+      - alert: JangadaManyElections
+        expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader of {{ $labels.job }} changes often. Check disks, processors and the network."
+      - alert: JangadaMemberLags
+        expr: >-
+          max by (job) (etcd_server_proposals_committed_total{job=~".*jangada.*"} offset 2m)
+          > on (job) group_right etcd_server_proposals_applied_total{job=~".*jangada.*"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is over two minutes behind. Check its disk and its network."
+      - alert: JangadaSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*jangada.*"}[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} takes over 500 ms for a write. Give the log a faster disk."
+      - alert: JangadaQuotaNearlyUsed
+        expr: etcd_mvcc_db_total_size_in_bytes{job=~".*jangada.*"} / (etcd_server_quota_backend_bytes > 0) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse writes. Compact the history, or raise --quota-backend-bytes."
+      - alert: JangadaCallsFail
+        expr: >-
+          sum by (job, instance) (rate(grpc_server_handled_total{job=~".*jangada.*", grpc_type="unary",
+          grpc_code=~"Unknown|Internal|Unavailable|DataLoss|ResourceExhausted|DeadlineExceeded"}[5m]))
+          / sum by (job, instance) (rate(grpc_server_handled_total{grpc_type="unary"}[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Over 5 % of the calls to {{ $labels.instance }} fail. Run jangada doctor."
+      - alert: JangadaFewOpenFilesLeft
+        expr: process_open_fds{job=~".*jangada.*"} / process_max_fds > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse connections. Raise its limit on open files."

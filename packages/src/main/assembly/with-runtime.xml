@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly>
+  <id>with-runtime</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <baseDirectory>${package.name}</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/program</directory>
+      <outputDirectory/>
+      <includes>
+        <include>bin/*</include>
+        <include>runtime/bin/*</include>
+        <include>runtime/lib/jspawnhelper</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/program</directory>
+      <outputDirectory/>
+      <excludes>
+        <exclude>bin/*</exclude>
+        <exclude>runtime/bin/*</exclude>
+        <exclude>runtime/lib/jspawnhelper</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+  </fileSets>
+</assembly>

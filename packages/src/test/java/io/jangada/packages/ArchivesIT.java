@@ -1,0 +1,71 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The two archives, unpacked. */
+@Tag("thorough")
+class ArchivesIT {
+    private static Path unpacked(Path archive, Path folder) throws Exception {
+        Programs.run("tar", "-xzf", archive.toString(), "-C", folder.toString());
+        return folder.resolve(Built.NAME);
+    }
+
+    @Test
+    void thePlainArchiveRunsOnTheMachinesJdk(@TempDir Path folder) throws Exception {
+        Path home = unpacked(Built.CLI.resolve(Built.NAME + ".tar.gz"), folder);
+        String url = Member.freeUrl();
+        try (Member member = new Member(
+                List.of(home + "/bin/etcd", "--data-dir=" + folder.resolve("data")),
+                Member.serving(url), folder.resolve("log"))) {
+            member.put(url);
+            assertThat(Programs.run(home + "/bin/etcdctl", "--endpoints=" + url,
+                    "--command-timeout=60s", "get", "key"))
+                    .isEqualTo("key\nvalue\n");
+            member.stop();
+        }
+    }
+
+    /* With the features that need other modules of the JDK than the first: YAML, TLS, metrics of the JVM, and spans. */
+    @Test
+    void theOtherArchiveRunsOnItsOwnRuntime(@TempDir Path folder) throws Exception {
+        Path home = unpacked(Built.file("-linux-" + Built.ARCHITECTURE + ".tar.gz"), folder);
+        String url = Member.freeUrl().replace("http:", "https:");
+        String metrics = Member.freeUrl();
+        Path config = Files.writeString(folder.resolve("config.yaml"), """
+                data-dir: %s
+                listen-client-urls: %s
+                advertise-client-urls: %s
+                listen-peer-urls: %s
+                listen-metrics-urls: %s
+                enable-distributed-tracing: true
+                distributed-tracing-address: %s
+                distributed-tracing-sampling-rate: 1000000
+                client-transport-security:
+                  auto-tls: true
+                """.formatted(folder.resolve("data"), url, url, Member.freeUrl(), metrics,
+                Member.freeUrl().replace("http://", "")));
+        try (Member member = new Member(List.of(home + "/bin/etcd", "--config-file=" + config),
+                Map.of("JAVA_HOME", System.getProperty("java.home")), folder.resolve("log"))) {
+            member.await(metrics + "/readyz");
+            assertThat(member.jvm().info().command())
+                    .hasValue(home.toRealPath() + "/runtime/bin/java");
+            assertThat(Programs.run(home + "/bin/jangada", "--endpoints=" + url,
+                    "--insecure-skip-tls-verify",
+                    "--command-timeout=60s", "trace", "put", "key", "value")).contains("committed");
+            assertThat(member.await(metrics + "/metrics")).contains("jvm_memory_used_bytes",
+                    "process_cpu_seconds_total");
+            member.stop();
+            assertThat(member.log()).doesNotContain("NoClassDefFoundError",
+                    "ClassNotFoundException");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+# For promtool: a sound member raises no alert, and a cluster in which everything goes wrong raises each one.
+rule_files: [../../../monitoring/rules.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="sound-jangada", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="sound-jangada", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_leader_changes_seen_total{job="sound-jangada", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_proposals_committed_total{job="sound-jangada", instance="a"}', values: 100+1000x30}
+      - {series: 'etcd_server_proposals_applied_total{job="sound-jangada", instance="a"}', values: 0+1000x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="sound-jangada", instance="a", le="0.1"}', values: 0+10x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="sound-jangada", instance="a", le="+Inf"}', values: 0+10x30}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="sound-jangada", instance="a"}', values: 70+0x30}
+      - {series: 'etcd_server_quota_backend_bytes{job="sound-jangada", instance="a"}', values: 100+0x30}
+      - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="OK"}', values: 0+100x30}
+      - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="Unavailable"}', values: 0+1x30}
+      - {series: 'process_open_fds{job="sound-jangada", instance="a"}', values: 70+0x30}
+      - {series: 'process_max_fds{job="sound-jangada", instance="a"}', values: 100+0x30}
+
+      - {series: 'up{job="jangada", instance="b"}', values: 1+0x30}
+      - {series: 'up{job="jangada", instance="c"}', values: 0+0x30}
+      - {series: 'etcd_server_has_leader{job="jangada", instance="b"}', values: 0+0x30}
+      - {series: 'etcd_server_leader_changes_seen_total{job="jangada", instance="b"}', values: 0+1x30}
+      - {series: 'etcd_server_proposals_committed_total{job="jangada", instance="b"}', values: 0+1000x30}
+      - {series: 'etcd_server_proposals_applied_total{job="jangada", instance="b"}', values: 0+100x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="1"}', values: 0+0x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="+Inf"}', values: 0+10x30}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="b"}', values: 90+0x30}
+      - {series: 'etcd_server_quota_backend_bytes{job="jangada", instance="b"}', values: 100+0x30}
+      - {series: 'grpc_server_handled_total{job="jangada", instance="b", grpc_type="unary", grpc_code="OK"}', values: 0+100x30}
+      - {series: 'grpc_server_handled_total{job="jangada", instance="b", grpc_type="unary", grpc_code="Unavailable"}', values: 0+10x30}
+      - {series: 'process_open_fds{job="jangada", instance="b"}', values: 90+0x30}
+      - {series: 'process_max_fds{job="jangada", instance="b"}', values: 100+0x30}
+    promql_expr_test:
+      - expr: count by (job, alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{job="jangada", alertname="JangadaMemberDown"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaNoMajority"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaNoLeader"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaManyElections"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaMemberLags"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaSlowDisk"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaQuotaNearlyUsed"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaCallsFail"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaFewOpenFilesLeft"}', value: 1}
