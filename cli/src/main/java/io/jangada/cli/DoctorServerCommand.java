@@ -23,8 +23,9 @@ final class DoctorServerCommand {
             if (parsed.asksForHelp()) {
                 return Main.run(new String[]{"doctor", "--help"});
             }
-            Findings findings = StartChecks.run(FlagValues.of(parsed, System.getenv()),
-                    InstantSource.system());
+            FlagValues flags = FlagValues.of(parsed, System.getenv());
+            LogFlags ignored = LogFlags.of(flags);
+            Findings findings = StartChecks.run(flags, InstantSource.system());
             new Printer(Format.SIMPLE, false, System.out).print(findings);
             return findings.exitCode();
         } catch (FlagSyntaxException | ConfigException | RuntimeException failed) {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import io.jangada.cli.log.Logging;
 import io.jangada.cli.tracing.Collector;
 import io.jangada.server.DiskFailedException;
 import io.jangada.server.EtcdServer;
@@ -12,7 +11,6 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagHelp;
 import io.jangada.server.config.FlagSyntaxException;
 import io.jangada.server.config.FlagValues;
-import io.jangada.server.config.LogRotation;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerUrl;
@@ -22,7 +20,6 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -94,13 +91,10 @@ final class ServerCommand implements Callable<Integer> {
 
     private int run(FlagValues flags)
             throws ConfigException, StartException, InterruptedException {
-        String level = oneOf("log-level", level(flags.text("log-level")), Logging.LEVELS);
-        String format = oneOf("log-format", flags.text("log-format").isEmpty()
-                ? "json"
-                : flags.text("log-format"), Logging.FORMATS);
+        LogFlags log = LogFlags.of(flags);
         ServerConfig config = ServerFlags.config(flags);
         Optional<TracingConfig> tracing = TracingConfig.of(flags);
-        log(flags, level, format);
+        log.configure();
         disableNameCache();
         flags.notes().forEach(LOGGER::warn);
         if (tracing.isPresent()) {
@@ -169,17 +163,6 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void log(FlagValues flags, String level, String format)
-            throws ConfigException {
-        List<String> outputs = LogRotation.outputs(flags);
-        Optional<LogRotation> rotation = LogRotation.of(flags);
-        if (rotation.isPresent()) {
-            Logging.configure(level, format, outputs, rotation.get());
-        } else {
-            Logging.configure(level, format, outputs);
-        }
-    }
-
     /** Runs in the JVM's shutdown hook. After a signal, the JVM would exit with an error code; only halt() can return 0 here. */
     private void stop() {
         EtcdServer present = server;
@@ -196,25 +179,5 @@ final class ServerCommand implements Callable<Integer> {
 
     private static String joined(List<ServerUrl> urls) {
         return urls.stream().map(ServerUrl::text).collect(Collectors.joining(","));
-    }
-
-    /** Replaces the additional names that etcd's logger has for levels. */
-    private static String level(String text) {
-        String small = text.toLowerCase(Locale.ROOT);
-        return switch (small) {
-            case "" -> "info";
-            case "warning" -> "warn";
-            case "dpanic" -> "panic";
-            default -> small;
-        };
-    }
-
-    private static String oneOf(String name, String value, List<String> allowed)
-            throws ConfigException {
-        if (!allowed.contains(value)) {
-            throw new ConfigException("--" + name + " is \"" + value
-                    + "\", not one of " + String.join(", ", allowed));
-        }
-        return value;
     }
 }

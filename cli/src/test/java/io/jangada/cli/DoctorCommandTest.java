@@ -95,6 +95,10 @@ class DoctorCommandTest {
         assertThat(problems(doctorServer("--initial-cluster=other=http://127.0.0.1:1")))
                 .singleElement()
                 .asString().contains("does not name this member");
+        assertThat(doctorServer("--log-level=loud")).satisfies(refused -> {
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.output()).contains("--log-level is \"loud\"");
+        });
         Files.createDirectories(folder.resolve("data/member/foreign"));
         assertThat(problems(doctorServer())).singleElement().asString().contains("not Jangada's");
         Path file = Files.createFile(folder.resolve("file"));
