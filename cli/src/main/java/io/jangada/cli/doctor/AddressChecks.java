@@ -69,7 +69,7 @@ final class AddressChecks {
 
     private static Optional<InetAddress> lookUp(ServerUrl url) {
         try {
-            return Optional.of(InetAddress.getByName(url.hostPort().host()));
+            return Optional.of(InetAddress.getByName(url.host()));
         } catch (UnknownHostException unknown) {
             return Optional.empty();
         }

@@ -124,6 +124,15 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
         };
     }
 
+    /**
+     * The host's name or address.
+     *
+     * @throws IllegalStateException for a Unix socket
+     */
+    public String host() {
+        return hostPort().host();
+    }
+
     /** The address, of either type. */
     public HostPort address() {
         return switch (place) {
