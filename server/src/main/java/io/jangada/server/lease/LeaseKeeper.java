@@ -120,7 +120,17 @@ public final class LeaseKeeper {
 
     /** Lets all leases that this member tracks as the leader expire earlier by {@code span}: for tests that cannot wait. */
     public void advance(Duration span) {
-        loop.execute(() -> clock.postpone(-span.toNanos()));
+        loop.execute(() -> {
+            LocalMember present = member;
+            /* A new leader may start its deadlines only at the next check, and would then give each lease its full time. */
+            if (present != null && !clock.isLeading()) {
+                RaftStatus status = present.status();
+                if (status.isLeader() && !status.stopped()) {
+                    promote(present, status.term());
+                }
+            }
+            clock.postpone(-span.toNanos());
+        });
     }
 
     /** A lease was granted. */

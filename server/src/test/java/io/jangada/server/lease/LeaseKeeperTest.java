@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.VirtualEventLoops;
@@ -63,6 +65,23 @@ class LeaseKeeperTest {
             suspended[0] = Duration.ofMinutes(1);
             loops.runFor(Duration.ofSeconds(4));
             assertThat(committed.all()).isEmpty();
+            assertThat(loops.runUntil(() -> !committed.all().isEmpty(), LONG)).isTrue();
+        }
+    }
+
+    @Test
+    void timeThatATestPassesCountsRightAfterAnElection() throws Exception {
+        try (MvccStore store = MvccStore.open(new MemoryBackend())) {
+            ApplyBatch batch = store.beginBatch();
+            WriteTxn txn = batch.begin();
+            txn.grantLease(LEASE, 3_600);
+            txn.commit();
+            batch.commit();
+            LocalMember member = virtual.start(store, committed);
+            LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+            keeper.start(member);
+            assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
+            keeper.advance(Duration.ofMinutes(61));
             assertThat(loops.runUntil(() -> !committed.all().isEmpty(), LONG)).isTrue();
         }
     }
