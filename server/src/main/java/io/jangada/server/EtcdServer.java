@@ -97,7 +97,10 @@ public final class EtcdServer implements AutoCloseable {
     private static final int QUOTA_STEPS = 32;
     private static final long SIZE_STEP_BYTES_MIN = 4 << 10;
     private static final long PUBLISH_RETRY_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long READERS_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
+    /** How long a member that was asked to stop waits for its files. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+    /** The same for a member that stops by itself: nobody waits for it, but its owner will start it again. */
+    private static final Duration END_MAX = Duration.ofMinutes(1);
     private static final long MEMBER_LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final ServerConfig config;
@@ -137,7 +140,7 @@ public final class EtcdServer implements AutoCloseable {
         this.metrics = new ServerMetrics(config.http().extensiveMetrics());
         this.console = new Console(config.http(), metrics);
         this.answers = new LongAnswers(new SecureRandom(), metrics::sent);
-        this.ending = new Ending(config.name(), this::releaseAll);
+        this.ending = new Ending(config.name(), () -> release(END_MAX));
         this.budget = new ResponseBudget(config.limits().responseBytesMax());
         this.netty = NettyLoops.create(Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
                 new DefaultThreadFactory("network"));
@@ -213,7 +216,7 @@ public final class EtcdServer implements AutoCloseable {
     /* While the member applies old entries again, it may find that it must be rebuilt. The caller learns that from stopped(), as if it were
      * found a moment later. */
     private void giveUp(StartException why) throws StartException {
-        release();
+        release(CLOSE_MAX);
         if (!ending.isForARebuild()) {
             throw why;
         }
@@ -533,13 +536,13 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests. This takes at most 1.5 s, or 5 s
-     * if a slow disk delays the entries that are being applied. Idempotent.
+     * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests, and closes its files. This takes
+     * at most 1.5 s, or 5 s if the disk is slow. Idempotent.
      */
     @Override
     public void close() {
         ending.closing();
-        release();
+        release(CLOSE_MAX);
         ending.closed();
     }
 
@@ -561,13 +564,15 @@ public final class EtcdServer implements AutoCloseable {
         opened.clear();
     }
 
-    /* The caller may start the member again in this process as soon as it has stopped. For that, all reads of the old state must have
-     * ended. */
-    private void releaseAll() {
-        release();
+    /* The caller may delete the directory, or start the member again, as soon as it has stopped. But the thread that ends the last read
+     * closes the database, and writes files while it does. */
+    private void release(Duration max) {
+        long begunNanos = loops.clock().nanos();
+        closeParts();
+        long leftMillis = max.minusNanos(loops.clock().nanos() - begunNanos).toMillis();
         RocksBackend open = rows;
         try {
-            if (open != null && !open.awaitReleased(READERS_MILLIS_MAX)) {
+            if (open != null && !open.awaitReleased(leftMillis)) {
                 LOGGER.warn("reads of the state have not ended: this process cannot open it again");
             }
         } catch (InterruptedException e) {
@@ -575,7 +580,7 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private synchronized void release() {
+    private synchronized void closeParts() {
         if (closed) {
             closeOwned(); // The starting thread may have opened more parts in the meantime.
             return;

@@ -33,6 +33,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -215,6 +216,22 @@ class EtcdServerTest {
         }
         assertThatThrownBy(() -> stopped.get())
                 .hasRootCauseMessage("for a test");
+        start("data", "token").close();
+    }
+
+    @Test
+    void closeReturnsOnlyAfterTheStateIsClosed() throws Exception {
+        EtcdServer server = start("data", "token");
+        CompletableFuture<Void> closed;
+        try (ReadView reading = server.member().orElseThrow().store().view()) {
+            closed = CompletableFuture.runAsync(server::close);
+            while (!closed.isDone() && !isWaitingForReaders()) {
+                Thread.onSpinWait();
+            }
+            assertThat(closed).isNotDone();
+            assertThat(reading.revision()).isEqualTo(1);
+        }
+        closed.get();
         start("data", "token").close();
     }
 
