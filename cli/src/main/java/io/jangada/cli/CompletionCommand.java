@@ -25,7 +25,7 @@ final class CompletionCommand implements Callable<Integer> {
             throw CommandFailure.error("accepts 1 arg(s), received " + arguments.size());
         }
         String shell = arguments.getFirst();
-        Tool tool = Tool.of(new String[]{spec.root().name()});
+        Tool tool = Tool.etcds(spec.root().name()).orElse(Tool.JANGADA);
         Completion completion = Completion.of(tool.program(),
                 Main.commandLine(tool, tool.commands()).getCommandSpec());
         System.out.print(switch (shell) {

@@ -4,6 +4,7 @@ package io.jangada.cli;
 import io.jangada.cli.log.Logging;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,9 +35,10 @@ public final class Main {
         if (args.length > 1 && args[0].equals("doctor") && args[1].equals("server")) {
             return DoctorServerCommand.execute(List.of(args).subList(2, args.length));
         }
-        Tool tool = Tool.of(args);
-        return run(tool,
-                tool.equals(Tool.JANGADA) ? args : Arrays.copyOfRange(args, 1, args.length));
+        Optional<Tool> etcds = args.length > 0 ? Tool.etcds(args[0]) : Optional.empty();
+        return etcds.isPresent()
+                ? run(etcds.get(), Arrays.copyOfRange(args, 1, args.length))
+                : run(Tool.JANGADA, args);
     }
 
     /** Runs {@code args} as those of {@code tool}, and returns the exit code. Called after logs are set up. */

@@ -79,11 +79,6 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
         return groups.stream().flatMap(List::stream).distinct().toList();
     }
 
-    /** The tool that is the first of {@code args}; otherwise {@link #JANGADA}. */
-    static Tool of(String[] args) {
-        return args.length > 0 ? etcds(args[0]).orElse(JANGADA) : JANGADA;
-    }
-
     /** etcd's program of this name, if it is one of them. */
     static Optional<Tool> etcds(String program) {
         return Stream.of(ETCDCTL, ETCDUTL).filter(tool -> tool.program.equals(program))

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 final class TrainClientCommand implements Callable<Integer> {
     private static final List<String> COMMANDS = List.of("put key value", "get key",
             "get --prefix k -w json", "del key", "lease grant 1", "member list",
-            "endpoint status -w table", "endpoint health");
+            "endpoint status -w table", "endpoint health", "endpoint hashkv -w json",
+            "alarm list", "role add reader", "role grant-permission reader read key",
+            "user add reader:password", "user grant-role reader reader",
+            "etcdctl --user=reader:password user list -w json");
 
     @Override
     public Integer call() {

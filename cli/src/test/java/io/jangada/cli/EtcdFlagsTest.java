@@ -33,7 +33,7 @@ class EtcdFlagsTest {
                     .keySet()).containsAll(flags);
             return;
         }
-        for (Tool tool : List.of(Tool.of(words.toArray(new String[0])), Tool.JANGADA)) {
+        for (Tool tool : List.of(Tool.etcds(words.getFirst()).orElseThrow(), Tool.JANGADA)) {
             CommandLine command = Main.commandLine(tool,
                     tool.commands(words.toArray(new String[0])));
             for (String word : words.subList(1, words.size())) {

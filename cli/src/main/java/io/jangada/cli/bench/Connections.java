@@ -4,15 +4,8 @@ package io.jangada.cli.bench;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.cli.client.ClientLoops;
 import io.jangada.cli.client.EtcdClient;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,23 +14,17 @@ import java.util.concurrent.TimeUnit;
 final class Connections implements AutoCloseable {
     private static final int CONNECTION_COUNT_DEFAULT = 8;
 
-    private final EventLoopGroup loops;
+    private final ClientLoops loops;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** Connects to the endpoints of {@code etcd}, with its TLS and its user. */
     Connections(EtcdClient etcd, int connectionCount, int threadCount) {
-        loops = new MultiThreadIoEventLoopGroup(threadCount,
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        loops = new ClientLoops(threadCount);
         List<String> endpoints = etcd.endpoints();
         for (int i = 0; i < connectionCount; i++) {
             String endpoint = endpoints.get(i % endpoints.size());
-            var builder = etcd.prepare(endpoint).directExecutor().disableRetry();
-            // A Unix socket needs the channel type that gRPC has chosen.
-            if (!endpoint.startsWith("unix") && builder instanceof NettyChannelBuilder netty) {
-                netty.eventLoopGroup(loops).channelType(
-                        Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class);
-            }
-            channels.add(builder.build());
+            channels.add(loops.build(endpoint,
+                    etcd.prepare(endpoint).directExecutor().disableRetry()));
             ConnectivityState ignored = channels.getLast().getState(true);
         }
     }
@@ -59,12 +46,11 @@ final class Connections implements AutoCloseable {
 
     /** Runs the task on an event loop after the delay. */
     void later(Runnable task, long delay, TimeUnit unit) {
-        var ignored = loops.schedule(task, delay, unit);
+        loops.later(task, delay, unit);
     }
 
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
-        var ignored = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        loops.close();
     }
 }

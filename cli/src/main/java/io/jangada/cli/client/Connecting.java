@@ -31,8 +31,8 @@ record Connecting(ClientTls tls, long requestTimeoutMillis, long dialTimeoutMill
     }
 
     /** A connection that is opened when it is first used. */
-    ManagedChannel channel(String endpoint) {
-        return prepare(endpoint).intercept(sizes).build();
+    ManagedChannel channel(String endpoint, ClientLoops loops) {
+        return loops.build(endpoint, prepare(endpoint).intercept(sizes));
     }
 
     /** The same, to be finished by the caller. It does not check the size of requests. */

@@ -45,6 +45,7 @@ public final class EtcdClient implements AutoCloseable {
     private static final String AUTH_FAILED = "etcdserver: authentication failed, invalid user ID or password";
     private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
 
+    private final ClientLoops loops = new ClientLoops(1);
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
     private final Connecting connecting;
     private final Credentials credentials;
@@ -72,7 +73,7 @@ public final class EtcdClient implements AutoCloseable {
         this.connecting = connecting;
         this.credentials = credentials;
         for (String endpoint : endpoints) {
-            channels.put(endpoint, connecting.channel(endpoint));
+            channels.computeIfAbsent(endpoint, ignored -> connecting.channel(endpoint, loops));
         }
     }
 
@@ -316,6 +317,6 @@ public final class EtcdClient implements AutoCloseable {
 
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        loops.close();
     }
 }
