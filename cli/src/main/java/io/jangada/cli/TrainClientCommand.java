@@ -4,6 +4,7 @@ package io.jangada.cli;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /**
  * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@link TrainCommand}
@@ -18,14 +19,26 @@ final class TrainClientCommand implements Callable<Integer> {
             "user add reader:password", "user grant-role reader reader",
             "etcdctl --user=reader:password user list -w json");
 
+    @Parameters(index = "0")
+    private String tlsEndpoint = "";
+
+    /** Has the certificate and the key of that endpoint. */
+    @Parameters(index = "1")
+    private String keyFolder = "";
+
     @Override
     public Integer call() {
-        for (String command : COMMANDS) {
-            int exitCode = Main.run(command.split(" "));
-            if (exitCode != 0) {
-                throw new IllegalStateException(command + " has failed");
-            }
-        }
+        COMMANDS.forEach(command -> run(command.split(" ")));
+        String certificate = keyFolder + "/cert.pem";
+        run("get", "key", "--endpoints", tlsEndpoint, "--insecure-skip-tls-verify");
+        run("get", "key", "--endpoints", tlsEndpoint, "--cacert", certificate, "--cert",
+                certificate, "--key", keyFolder + "/key.pem");
         return 0;
+    }
+
+    private static void run(String... command) {
+        if (Main.run(command) != 0) {
+            throw new IllegalStateException(String.join(" ", command) + " has failed");
+        }
     }
 }

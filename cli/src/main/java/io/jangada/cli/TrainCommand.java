@@ -56,7 +56,6 @@ final class TrainCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("jangada-train");
         try {
             train(folder);
-            trainTls(folder.resolve("tls"));
         } finally {
             delete(folder);
         }
@@ -79,14 +78,14 @@ final class TrainCommand implements Callable<Integer> {
             }
             load(endpoints);
             http("http://" + endpoints.getFirst());
-            clientCommands(endpoints);
+            trainTls(folder.resolve("tls"), endpoints);
         } finally {
             servers.forEach(EtcdServer::close);
         }
     }
 
-    /* Records the classes of TLS. A member needs both ends of the handshake, since it also dials its peers. */
-    private static void trainTls(Path folder) throws Exception {
+    /* Records the classes of TLS, and then those of the client. A member needs both ends of the handshake, since it dials its peers. */
+    private static void trainTls(Path folder, List<String> endpoints) throws Exception {
         List<String> flags = List.of("--data-dir", folder.toString(), "--auto-tls",
                 "--listen-client-urls", "https://127.0.0.1:0", "--advertise-client-urls",
                 "https://127.0.0.1:1", "--listen-peer-urls", "http://127.0.0.1:0");
@@ -103,13 +102,16 @@ final class TrainCommand implements Callable<Integer> {
             } finally {
                 channel.shutdownNow();
             }
+            clientCommands(endpoints,
+                    "https://127.0.0.1:" + server.clientAddresses().getFirst().getPort(),
+                    folder.resolve("fixtures").resolve("client"));
         }
     }
 
-    private static void clientCommands(List<String> endpoints)
+    private static void clientCommands(List<String> endpoints, String tlsEndpoint, Path keyFolder)
             throws IOException, InterruptedException {
         Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
-        ProcessBuilder commands = new ProcessBuilder(program.toString(), "train-client")
+        ProcessBuilder commands = new ProcessBuilder(program.toString(), "train-client", tlsEndpoint, keyFolder.toString())
                 .inheritIO();
         commands.environment().put("JANGADA_ENDPOINTS", String.join(",", endpoints));
         int exitCode = commands.start().waitFor();
