@@ -29,11 +29,10 @@ final class LatestCache {
     static final int ROW_BYTES_MAX = 4 << 10;
     private static final int PAGE_BITS = 16;
     private static final int PAGES_MIN = 4;
-    /**
-     * There is one slot for this number of bytes. If two rows share a slot, only the later one is
-     * cached.
-     */
+    /** There is one slot for this number of bytes. */
     private static final int BYTES_A_SLOT = 256;
+    /** A key may use any slot of its set. If all are taken, it takes that of the oldest row. */
+    private static final int SET_SLOTS = 4;
     /** The lengths of the key and of the row, which precede each row. */
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int NO_ROW = -1;
@@ -46,6 +45,8 @@ final class LatestCache {
      * it; 0 if the slot is empty.
      */
     private final long[] slots;
+    /** The hash of the key in each slot. Of two keys with one hash, only the later one is cached. */
+    private final int[] hashes;
     /** The number of the page that receives new rows, counted from 1. */
     private long pageNumber = 1;
     private int used;
@@ -54,7 +55,8 @@ final class LatestCache {
     LatestCache(long bytesMax) {
         pageBytes = (int) Math.min(1 << PAGE_BITS, bytesMax / PAGES_MIN);
         pages = new ByteBuffer[pageBytes == 0 ? 0 : (int) (bytesMax / pageBytes)];
-        slots = new long[1 + (int) (bytesMax / BYTES_A_SLOT)];
+        slots = new long[SET_SLOTS * (1 + (int) (bytesMax / BYTES_A_SLOT / SET_SLOTS))];
+        hashes = new int[slots.length];
     }
 
     /**
@@ -86,8 +88,10 @@ final class LatestCache {
     }
 
     private Optional<ByteString> get(ByteString key, BackendReader state) {
-        long place = slots[slot(key)];
-        if (place >>> PAGE_BITS > Math.max(0, pageNumber - pages.length)) {
+        int slot = slot(key);
+        long place = slots[slot];
+        if (hashes[slot] == key.hashCode()
+                && place >>> PAGE_BITS > Math.max(0, pageNumber - pages.length)) {
             ByteBuffer page = page(place >>> PAGE_BITS);
             int begin = (int) place & (1 << PAGE_BITS) - 1;
             if (isOf(key, page, begin)) {
@@ -133,16 +137,31 @@ final class LatestCache {
         page.position(used).putInt(key.size()).putInt(row.map(ByteString::size).orElse(NO_ROW));
         key.copyTo(page);
         row.ifPresent(bytes -> bytes.copyTo(page));
-        slots[slot(key)] = pageNumber << PAGE_BITS | used;
+        int slot = slot(key);
+        slots[slot] = pageNumber << PAGE_BITS | used;
+        hashes[slot] = key.hashCode();
         used += taken;
     }
 
     private void forget(ByteString key) {
-        slots[slot(key)] = 0;
+        int slot = slot(key);
+        if (hashes[slot] == key.hashCode()) {
+            slots[slot] = 0;
+        }
     }
 
+    /** The slot with the hash of {@code key}; if there is none, the one to take. */
     private int slot(ByteString key) {
-        return Math.floorMod(key.hashCode(), slots.length);
+        int hash = key.hashCode();
+        int first = SET_SLOTS * Math.floorMod(hash, slots.length / SET_SLOTS);
+        int oldest = first;
+        for (int slot = first; slot < first + SET_SLOTS; slot++) {
+            if (hashes[slot] == hash) {
+                return slot;
+            }
+            oldest = slots[slot] < slots[oldest] ? slot : oldest;
+        }
+        return oldest;
     }
 
     private ByteBuffer page(long number) {

@@ -89,8 +89,19 @@ final class LatestCacheTest {
         assertThat(state.asked).containsExactly("a");
     }
 
+    /** The cache has 65 sets, and the hashes of these keys differ by multiples of 65. */
     @Test
-    void ofTwoRowsWithOneSlotTheLaterOneIsHeld() {
+    void fourRowsShareASetAndAFifthReplacesTheOldest() {
+        List<String> keys = List.of("aa", "cd", "eg", "gj", "im");
+        keys.forEach(key -> put(key, key));
+        keys.subList(1, 5).forEach(key -> assertThat(get(key)).contains(key));
+        assertThat(state.asked).isEmpty();
+        assertThat(get("aa")).isEmpty();
+        assertThat(state.asked).containsExactly("aa");
+    }
+
+    @Test
+    void ofTwoRowsWithOneHashTheLaterOneIsHeld() {
         put("Aa", "1");
         put("BB", "2"); // Their hashes are equal.
         assertThat(get("BB")).contains("2");
