@@ -275,6 +275,14 @@ public final class RaftNode<R> {
     }
 
     /**
+     * As {@link #readIndex()}, but {@code reader} completes the future. If the entries are already applied, the read does not wait while
+     * the state machine applies later ones. So the state machine must allow reads from other threads.
+     */
+    public CompletableFuture<ReadResult> readIndex(Executor reader) {
+        return reads.readIndex().thenApplyAsync(result -> result, reader);
+    }
+
+    /**
      * Waits until this member's state machine is as recent as {@code how} demands. The caller then
      * reads from it. The apply loop completes the future.
      */

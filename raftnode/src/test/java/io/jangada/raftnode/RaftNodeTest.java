@@ -420,6 +420,21 @@ class RaftNodeTest {
     }
 
     @Test
+    void theReadersExecutorCompletesItsRead() throws Exception {
+        Cluster cluster = Cluster.of(3);
+        long leader = cluster.awaitLeader();
+        long follower = leader % 3 + 1;
+        cluster.propose(leader, "a");
+        List<Runnable> reader = new ArrayList<>();
+        CompletableFuture<ReadResult> read = cluster.node(follower).readIndex(reader::add);
+        cluster.await(() -> !reader.isEmpty(), "a task for the reader");
+        assertThat(read).isNotDone();
+        assertThat(cluster.journal(follower).lines()).containsExactly("a");
+        reader.forEach(Runnable::run);
+        assertThat(cluster.result(read)).isInstanceOf(ReadResult.Ready.class);
+    }
+
+    @Test
     void anIsolatedLeaderServesNoStaleRead() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();

@@ -43,6 +43,7 @@ import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import io.jangada.server.watch.WatchService;
+import io.netty.channel.EventLoopGroup;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -85,8 +86,10 @@ final class ClientServices implements AutoCloseable {
      *
      * @param loop the member's own loop
      * @param watchLoop the loop of {@code hub}
+     * @param clientLoops the loops of the clients' connections
      */
-    ClientServices(Parts parts, EventLoop loop, WatchHub hub, EventLoop watchLoop, Clock clock) {
+    ClientServices(Parts parts, EventLoop loop, WatchHub hub, EventLoop watchLoop,
+            EventLoopGroup clientLoops, Clock clock) {
         LocalMember member = parts.member();
         AuthStore auth = parts.auth();
         ServerConfig config = member.config();
@@ -103,7 +106,7 @@ final class ClientServices implements AutoCloseable {
                 config.tls().users() == TlsConfig.CertificateUse.USER
                         ? CertificateUser::of
                         : call -> Optional.empty());
-        KvService kv = new KvService(member, quota, ranges, access);
+        KvService kv = new KvService(member, quota, ranges, access, clientLoops);
         EventLoop watches = new RequestLoop(watchLoop);
         watch = new WatchService(member, hub, watches, access, parts.answers());
         auth.onChange(watch::lookAgain);

@@ -108,7 +108,9 @@ public final class EtcdServer implements AutoCloseable {
     private final Sampler sampler;
     private final GatedRegistry registry = new GatedRegistry();
     private final ServerLoops loops = new ServerLoops();
-    private final EventLoopGroup netty;
+    private final EventLoopGroup clientLoops;
+    /** Apart from the clients' loops, so that heartbeats and entries do not wait behind requests. */
+    private final EventLoopGroup peerLoop;
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final EventLoop loop;
     private final EventLoop watchLoop;
@@ -142,8 +144,9 @@ public final class EtcdServer implements AutoCloseable {
         this.answers = new LongAnswers(new SecureRandom(), metrics::sent);
         this.ending = new Ending(config.name(), () -> release(END_MAX));
         this.budget = new ResponseBudget(config.limits().responseBytesMax());
-        this.netty = NettyLoops.create(Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
-                new DefaultThreadFactory("network"));
+        this.clientLoops = NettyLoops.create(Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
+                new DefaultThreadFactory("clients"));
+        this.peerLoop = NettyLoops.create(1, new DefaultThreadFactory("peers"));
         this.loop = loops.loop("server-" + config.name(), ending::failed);
         this.watchLoop = loops.loop("watch-" + config.name(), ending::failed);
         this.tls = new MemberTls(config, loops.background());
@@ -238,7 +241,7 @@ public final class EtcdServer implements AutoCloseable {
         HttpSite site = new HttpSite(config, this::member, metrics::text,
                 new LocalChannel(registry, metrics.grpc(), budget), metrics::healthTold,
                 Optional.of(console).filter(Console::isOn));
-        ClientPorts opening = new ClientPorts(config, netty, registry, metrics.grpc(), site,
+        ClientPorts opening = new ClientPorts(config, clientLoops, registry, metrics.grpc(), site,
                 answers, clientTls);
         own(opening);
         opening.open();
@@ -377,9 +380,8 @@ public final class EtcdServer implements AutoCloseable {
         };
     }
 
-    /* Uses the event loops that also serve clients: a member has only one set of them. */
     private TcpRuntime runtime() {
-        return new TcpRuntime(netty, loops.background(), new SplittableRandom(),
+        return new TcpRuntime(peerLoop, loops.background(), new SplittableRandom(),
                 InstantSource.system());
     }
 
@@ -389,7 +391,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     private void serve(ClientServices.Parts parts, WatchHub hub) {
-        ClientServices services = new ClientServices(parts, loop, hub, watchLoop, loops.clock());
+        ClientServices services = new ClientServices(parts, loop, hub, watchLoop, clientLoops,
+                loops.clock());
         own(services);
         metrics.attach(hub, services::watchStreamCount);
         metrics.attach(services.services());
@@ -595,7 +598,9 @@ public final class EtcdServer implements AutoCloseable {
         readers.shutdown();
         shortReaders.shutdown();
         loops.close();
-        boolean ignored = netty.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(500, TimeUnit.MILLISECONDS);
+        for (EventLoopGroup group : List.of(clientLoops, peerLoop)) {
+            boolean ignored = group.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(250, TimeUnit.MILLISECONDS);
+        }
     }
 }

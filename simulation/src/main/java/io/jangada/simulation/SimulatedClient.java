@@ -248,7 +248,7 @@ final class SimulatedClient {
                 read(member, range);
             } else {
                 long cameNanos = world.loops().clock().nanos();
-                member.readIndex(() -> {
+                member.readIndex(Runnable::run, () -> {
                     world.invariants().served(process.id(), cameNanos);
                     read(member, range);
                 }, this::failed);

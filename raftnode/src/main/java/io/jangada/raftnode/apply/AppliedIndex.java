@@ -15,6 +15,9 @@ public interface AppliedIndex {
         boolean isOver();
     }
 
+    /** The index of the last applied entry. */
+    long index();
+
     /** Calls {@code waiter} once {@code index} is applied. */
     void await(long index, Waiter waiter);
 

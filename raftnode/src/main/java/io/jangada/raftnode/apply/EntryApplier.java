@@ -126,6 +126,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     }
 
     /** The index of the last applied entry. */
+    @Override
     public long index() {
         return applied;
     }

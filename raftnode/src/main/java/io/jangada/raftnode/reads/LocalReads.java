@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of a group on this member, for each {@link Consistency}. The apply loop permits each
+ * The reads of a group on this member, for each {@link Consistency}. The apply loop permits a
  * read and runs its query, or the read is refused. Thread-safe, except {@link #tick} and
  * {@link #stop}, which belong to the node loop.
  *
@@ -104,15 +104,26 @@ public final class LocalReads {
         return answer;
     }
 
+    /** Waits until a read is linearizable, but not for the apply loop's turn. Any thread may complete the future. */
+    public CompletableFuture<ReadResult> readIndex() {
+        CompletableFuture<ReadResult> permit = new CompletableFuture<>();
+        begin(permit, () -> joinRound(permit, false));
+        return permit;
+    }
+
     private void begin(Consistency how, CompletableFuture<ReadResult> permit) {
+        begin(permit, switch (how) {
+            case Consistency.Linearizable ignored -> () -> linearizable(permit);
+            case Consistency.Stale stale -> () -> stale(stale, permit);
+        });
+    }
+
+    private void begin(CompletableFuture<ReadResult> permit, Runnable read) {
         if (parts.standing().isRemoved()) {
             refuse(permit, DropReason.NOT_A_MEMBER);
             return;
         }
-        switch (how) {
-            case Consistency.Linearizable ignored -> linearizable(permit);
-            case Consistency.Stale stale -> stale(stale, permit);
-        }
+        read.run();
         if (stopped.getAsBoolean()) {
             refuse(permit, DropReason.STOPPED);
         }
@@ -125,7 +136,12 @@ public final class LocalReads {
                 confirmed(asked);
             }
         });
-        rounds.read(permit, ticker.now() + timeoutTicks, parts.standing().leader());
+        joinRound(permit, true);
+    }
+
+    private void joinRound(CompletableFuture<ReadResult> permit, boolean needsApplyLoop) {
+        rounds.read(new ReadRounds.Read(permit, ticker.now() + timeoutTicks, needsApplyLoop),
+                parts.standing().leader());
     }
 
     private void confirmed(Moment asked) {

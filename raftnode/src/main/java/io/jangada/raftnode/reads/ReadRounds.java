@@ -29,8 +29,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReadRounds {
     private static final int CHUNK = 256;
 
-    /** One read. */
-    record Read(CompletableFuture<ReadResult> future, long deadlineTick) {}
+    /**
+     * One read.
+     *
+     * @param needsApplyLoop whether only the apply loop may permit it. Otherwise the node loop does, if the index is already applied
+     */
+    record Read(CompletableFuture<ReadResult> future, long deadlineTick, boolean needsApplyLoop) {}
 
     /**
      * Reads that share one confirmation by a quorum. The list only changes on the node loop, and
@@ -56,6 +60,16 @@ public final class ReadRounds {
             ReadResult ready = new ReadResult.Ready(index);
             for (Read read : reads) {
                 read.future().complete(ready);
+            }
+        }
+
+        /** The same for the reads that need not wait for the apply loop's turn. Node loop. */
+        void readyAtOnce(long index) {
+            ReadResult ready = new ReadResult.Ready(index);
+            for (Read read : reads) {
+                if (!read.needsApplyLoop()) {
+                    read.future().complete(ready);
+                }
             }
         }
 
@@ -104,8 +118,9 @@ public final class ReadRounds {
         return count.get();
     }
 
-    /** Begins a read, which completes {@code future}; any thread. */
-    void read(CompletableFuture<ReadResult> future, long deadlineTick, long leader) {
+    /** Begins {@code read}; any thread. */
+    void read(Read read, long leader) {
+        CompletableFuture<ReadResult> future = read.future();
         if (count.incrementAndGet() > countMax) {
             count.decrementAndGet();
             future.complete(new ReadResult.Refused(DropReason.OVERLOADED, leader));
@@ -113,7 +128,7 @@ public final class ReadRounds {
         }
         CompletableFuture<?> unusedEnd = future
                 .whenComplete((ignored, failure) -> count.decrementAndGet());
-        inbox.offer(new Read(future, deadlineTick));
+        inbox.offer(read);
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             loop.execute(this::begin);
         }
@@ -160,8 +175,13 @@ public final class ReadRounds {
             return;
         }
         round = null;
-        confirmed.add(current);
-        applied.await(state.index(), current);
+        if (applied.index() >= state.index()) {
+            current.readyAtOnce(state.index());
+        }
+        if (!current.isOver()) {
+            confirmed.add(current);
+            applied.await(state.index(), current);
+        }
         begin();
     }
 

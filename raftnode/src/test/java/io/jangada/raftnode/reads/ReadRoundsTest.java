@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class ReadRoundsTest {
     private static final long RETRY_TICKS = 3;
     private static final int READS_MAX = 10;
+    private static final long APPLIED = 5;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<Bytes> asked = new ArrayList<>();
@@ -40,6 +41,11 @@ class ReadRoundsTest {
             .asyncStorageWrites(true).build()), tasks::add, NodeLimits.DEFAULT, this::take);
     private final Set<AppliedIndex.Waiter> waiting = new HashSet<>();
     private final ReadRounds rounds = new ReadRounds(node, tasks::add, new AppliedIndex() {
+        @Override
+        public long index() {
+            return APPLIED;
+        }
+
         @Override
         public void await(long index, AppliedIndex.Waiter waiter) {
             confirmed.add(index);
@@ -72,9 +78,13 @@ class ReadRoundsTest {
         run();
     }
 
+    private void begin(CompletableFuture<ReadResult> read, boolean needsApplyLoop) {
+        rounds.read(new ReadRounds.Read(read, 100, needsApplyLoop), 2);
+    }
+
     /** The context of the next question for a read. */
     private Bytes ask() {
-        rounds.read(new CompletableFuture<>(), 100, 2);
+        begin(new CompletableFuture<>(), true);
         run();
         return asked.getLast();
     }
@@ -99,11 +109,37 @@ class ReadRoundsTest {
         assertThat(confirmed).containsExactly(5L, 9L);
     }
 
+    @Test
+    void aReadOfAnAppliedIndexNeedNotWaitForTheApplyLoop() {
+        CompletableFuture<ReadResult> anywhere = new CompletableFuture<>();
+        CompletableFuture<ReadResult> onApplyLoop = new CompletableFuture<>();
+        begin(anywhere, false);
+        begin(onApplyLoop, true);
+        run();
+        rounds.confirmed(new ReadState(APPLIED, asked.getLast()));
+        assertThat(anywhere).isCompletedWithValue(new ReadResult.Ready(APPLIED));
+        assertThat(onApplyLoop).isNotDone();
+        waiting.forEach(waiter -> waiter.ready(APPLIED));
+        assertThat(onApplyLoop).isCompletedWithValue(new ReadResult.Ready(APPLIED));
+    }
+
+    @Test
+    void noReadBeginsBeforeItsIndexIsApplied() {
+        CompletableFuture<ReadResult> anywhere = new CompletableFuture<>();
+        begin(anywhere, false);
+        run();
+        rounds.confirmed(new ReadState(APPLIED + 1, asked.getLast()));
+        assertThat(anywhere).isNotDone();
+        assertThat(confirmed).containsExactly(APPLIED + 1);
+        waiting.forEach(waiter -> waiter.ready(APPLIED + 1));
+        assertThat(anywhere).isCompletedWithValue(new ReadResult.Ready(APPLIED + 1));
+    }
+
     /** Whoever leads is silent: nobody has taken its place. */
     @Test
     void whatTheLeaderDoesNotAnswerIsRefusedSo() {
         CompletableFuture<ReadResult> read = new CompletableFuture<>();
-        rounds.read(read, 100, 2);
+        begin(read, true);
         run();
         rounds.tick(100, 2);
         assertThat(read).isCompletedWithValue(new ReadResult.Refused(DropReason.NO_ANSWER, 2));
@@ -115,14 +151,14 @@ class ReadRoundsTest {
         List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
         for (int i = 0; i < READS_MAX; i++) {
             reads.add(new CompletableFuture<>());
-            rounds.read(reads.getLast(), 100, 2);
+            begin(reads.getLast(), true);
         }
         run();
         rounds.confirmed(new ReadState(5, asked.getLast()));
         assertThat(confirmed).containsExactly(5L);
         assertThat(rounds.count()).isEqualTo(READS_MAX);
         CompletableFuture<ReadResult> oneMore = new CompletableFuture<>();
-        rounds.read(oneMore, 100, 2);
+        begin(oneMore, true);
         assertThat(oneMore)
                 .isCompletedWithValue(new ReadResult.Refused(DropReason.OVERLOADED, 2));
 

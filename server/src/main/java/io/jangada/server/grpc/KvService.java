@@ -29,7 +29,9 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.RequestTrace;
+import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +50,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final Quota quota;
     private final LongRanges ranges;
     private final AccessGuard access;
+    private final Iterable<EventExecutor> loops;
 
     /**
      * Serves {@code member}.
@@ -56,6 +59,13 @@ public final class KvService extends KVGrpc.KVImplBase {
      * @param access checks the permissions of each client
      */
     public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access) {
+        this(member, quota, ranges, access, List.of());
+    }
+
+    /** The same. A linearizable read goes on in the one of {@code loops} that has received it. */
+    public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access,
+            Iterable<EventExecutor> loops) {
+        this.loops = loops;
         this.member = member;
         this.quota = quota;
         this.ranges = ranges;
@@ -74,9 +84,19 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (isSerializable) {
             read.run();
         } else {
-            member.readIndex(Unexpected.guarded(read, out),
+            member.readIndex(receiver(), Unexpected.guarded(read, out),
                     error -> out.onError(error.exception()));
         }
+    }
+
+    /* The loop of the call's connection. The member's own calls have none. */
+    private Executor receiver() {
+        for (EventExecutor loop : loops) {
+            if (loop.inEventLoop()) {
+                return loop;
+            }
+        }
+        return member.loop();
     }
 
     /** The work that answers {@code request}. It runs once the read is permitted. */

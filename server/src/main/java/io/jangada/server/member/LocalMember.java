@@ -24,10 +24,12 @@ import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * This member, from the services' point of view: it proposes requests, permits reads, and makes the headers of answers. Thread-safe; no
@@ -325,15 +327,25 @@ public final class LocalMember {
         return slowReadIndexes.sum();
     }
 
-    /** Runs {@code read} once the store is at least as new as this call, or {@code failed} if that is impossible. */
+    /** Runs {@code read} on the apply loop once the store is at least as new as this call, or {@code failed} if that is impossible. */
     public void readIndex(Runnable read, Consumer<EtcdError> failed) {
+        whenPermitted(node::readIndex, read, failed);
+    }
+
+    /** The same, but {@code reader} runs it, and it does not wait for the apply loop's turn. */
+    public void readIndex(Executor reader, Runnable read, Consumer<EtcdError> failed) {
+        whenPermitted(() -> node.readIndex(reader), read, failed);
+    }
+
+    private void whenPermitted(Supplier<CompletableFuture<ReadResult>> permit, Runnable read,
+            Consumer<EtcdError> failed) {
         long begunNanos = clock.nanos();
         Caller caller = Caller.current();
         RequestTrace notes = RequestTrace.current();
         if (notes != RequestTrace.NONE) {
             notes.begin(Way.READ, caller.user(), Moment.here(begunNanos));
         }
-        var ignored = node.readIndex().whenComplete((result, failure) -> {
+        var ignored = permit.get().whenComplete((result, failure) -> {
             if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
                 slowReadIndexes.increment();
             }
