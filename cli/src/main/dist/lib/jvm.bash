@@ -71,7 +71,13 @@ options=(
   "-Djangada.home=$home" "-Djangada.locale=$locale" "-Djava.library.path=$home/lib/native"
 )
 # For programs that run for long. Inlining kept shallow: the code is as fast, and is there after half the time and half the CPU.
-server_options=(-Xms192m -Xmn128m -XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+# The young generation begins small, and grows with the rest of the heap.
+server_options+=(-Xms96m -XX:NewSize=24m -XX:NewRatio=4)
+huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
+if [[ -r $huge_pages && $(<"$huge_pages") == *"[madvise]"* ]]; then # The kernel gives them only to those who ask.
+  server_options+=(-XX:+UseTransparentHugePages)
+fi
 if [ "$java_version" -ge 24 ]; then
   options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 fi
@@ -88,4 +94,8 @@ libraries=$(printf "%s:" "$home"/lib/*.jar)
 # RocksDB would start a process to find out which C library there is, unless it is told.
 if [ -z "${ROCKSDB_MUSL_LIBC:-}" ] && ! compgen -G "/lib/ld-musl-*" >/dev/null; then
   export ROCKSDB_MUSL_LIBC=false
+fi
+# glibc keeps the memory that RocksDB and the compilers have freed, until it is told to give it back.
+if [[ $java_version -ge 25 && $OSTYPE == linux-gnu* && ${ROCKSDB_MUSL_LIBC:-} == false ]]; then
+  server_options+=(-XX:TrimNativeHeapInterval=5000)
 fi

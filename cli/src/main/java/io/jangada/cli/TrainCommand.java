@@ -111,7 +111,8 @@ final class TrainCommand implements Callable<Integer> {
     private static void clientCommands(List<String> endpoints, String tlsEndpoint, Path keyFolder)
             throws IOException, InterruptedException {
         Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
-        ProcessBuilder commands = new ProcessBuilder(program.toString(), "train-client", tlsEndpoint, keyFolder.toString())
+        ProcessBuilder commands = new ProcessBuilder(program.toString(), "train-client",
+                tlsEndpoint, keyFolder.toString())
                 .inheritIO();
         commands.environment().put("JANGADA_ENDPOINTS", String.join(",", endpoints));
         int exitCode = commands.start().waitFor();
