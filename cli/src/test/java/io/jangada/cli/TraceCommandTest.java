@@ -14,8 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code jangada trace} with a real member, to which every request is slow. */
 class TraceCommandTest {
-    private static final int PUTS_MAX = 100;
-
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
@@ -60,12 +58,9 @@ class TraceCommandTest {
         run("user", "add", "u:u");
         run("user", "grant-role", "u", "all");
         run("auth", "enable");
-        run("--user=root:r", "trace", "put", "of-root", "1");
-        List<Trace> own = List.of();
-        for (int i = 0; own.isEmpty() && i < PUTS_MAX; i++) { // Ten a second are kept.
-            run("--user=u:u", "trace", "put", "of-u", "1");
-            own = Traces.parse(run("--user=u:u", "trace", "slow", "-w", "json"));
-        }
+        // The member keeps one timeline in 100 ms. A single put would lose it to the log-in before it.
+        run("--user=u:u", "bench", "put", "--rate=50", "--warm-up=0", "--duration=1");
+        List<Trace> own = Traces.parse(run("--user=u:u", "trace", "slow", "-w", "json"));
         List<Trace> all = Traces.parse(run("--user=root:r", "trace", "slow", "-w", "json"));
         assertThat(own).isNotEmpty();
         assertThat(own).allSatisfy(trace -> assertThat(trace.user()).isEqualTo("u"));
