@@ -13,7 +13,6 @@ import io.jangada.mvcc.WatchHub;
 import io.jangada.mvcc.WatchLimits;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
-import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
@@ -24,9 +23,6 @@ import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupLimits;
-import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.server.answer.LongAnswers;
@@ -44,7 +40,6 @@ import io.jangada.server.cluster.ClusterVersion;
 import io.jangada.server.cluster.VoterPromotion;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
-import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.console.Console;
@@ -55,6 +50,7 @@ import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
+import io.jangada.server.http.WarmUp;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
@@ -92,8 +88,6 @@ import org.slf4j.LoggerFactory;
 public final class EtcdServer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
     static final long GROUP = 1;
-    /** The maximum length of an entry beyond its request: it also has the user. */
-    private static final int HEADER_BYTES_MAX = 64 << 10;
     private static final int QUOTA_STEPS = 32;
     private static final long SIZE_STEP_BYTES_MIN = 4 << 10;
     private static final long PUBLISH_RETRY_NANOS = Duration.ofMillis(500).toNanos();
@@ -288,10 +282,8 @@ public final class EtcdServer implements AutoCloseable {
                 config.compactionPace(), leases, corruption,
                 metrics.store(), loops.clock());
         Applier applier = new Applier(store, members(identity), effects, auth);
-        RaftNode<ApplyResult> node = host.start(group(peerUrls,
-                quarantine.step() == Quarantine.Step.NONE
-                        ? start()
-                        : GroupStart.JOIN),
+        RaftNode<ApplyResult> node = host.start(
+                GroupSettings.of(config, peerUrls, quarantine.step()),
                 new TimedMachine<>(applier,
                         loops.clock(), config.warningApplyDuration(), metrics.machine()));
         room.attach(node);
@@ -324,6 +316,9 @@ public final class EtcdServer implements AutoCloseable {
         ClientServices.Parts parts = new ClientServices.Parts(started, auth, tokens,
                 new LeaderCalls(started, desk, host::ask), corruptGuard, answers, budget,
                 corruption, host::ask, traces, timelines, sampler);
+        if (node.status().confState().voters().size() != 1) {
+            WarmUp.run(); // Meanwhile, the member finds a leader. A single member does not wait for that.
+        }
         if (config.corruption().initialCheck()) {
             corruption.checkInitially(started, isSound -> {
                 if (isSound) {
@@ -420,37 +415,6 @@ public final class EtcdServer implements AutoCloseable {
         } else {
             openOnceCaughtUp(started, opening);
         }
-    }
-
-    private GroupStart start() {
-        return config.initialClusterState() == InitialClusterState.NEW
-                ? GroupStart.NEW
-                : GroupStart.JOIN;
-    }
-
-    private GroupConfig group(Map<Long, List<String>> peerUrls, GroupStart start)
-            throws StartException {
-        List<io.jangada.raftnode.Member> members = new ArrayList<>();
-        for (var member : peerUrls.entrySet()) {
-            List<HostPort> addresses = new ArrayList<>();
-            for (String url : member.getValue()) {
-                try {
-                    addresses.add(ServerUrl.parse("identity", url).address());
-                } catch (ConfigException malformed) {
-                    throw new StartException(String.valueOf(malformed.getMessage()), malformed);
-                }
-            }
-            members.add(new io.jangada.raftnode.Member(member.getKey(), addresses));
-        }
-        return GroupConfig.builder(GROUP, start, members)
-                .tick(Duration.ofMillis(config.heartbeatIntervalMillis()))
-                .electionTimeoutTicks(config.electionTicks())
-                .snapshotCount(config.snapshotCount())
-                .catchUpEntries(config.snapshotCatchUpEntries())
-                .limits(GroupLimits.DEFAULT.withProposalBytesMax(
-                        Math.clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
-                                GroupLimits.DEFAULT.proposalBytesMax(), Integer.MAX_VALUE)))
-                .proposalTimeout(config.requestTimeout()).preVote(config.preVote()).build();
     }
 
     static List<Member> members(DataDirectory.Identity identity) {

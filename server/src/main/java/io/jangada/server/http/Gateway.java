@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Gateway implements HttpEndpoint {
     private static final class Routes {
-        /** Created by the first request, so that it does not delay the start of a member. */
+        /** Created by {@link WarmUp}, so that it does not delay the first election. */
         private static final Map<String, GatewayRoute> ALL = GatewayRoutes.all();
     }
 
@@ -42,9 +42,14 @@ final class Gateway implements HttpEndpoint {
         this.messageBytesMax = messageBytesMax;
     }
 
+    /** The method at {@code path}, or null. */
+    static @Nullable GatewayRoute route(String path) {
+        return Routes.ALL.get(path);
+    }
+
     @Override
     public void handle(HttpExchange exchange) {
-        GatewayRoute route = Routes.ALL.get(exchange.path());
+        GatewayRoute route = route(exchange.path());
         boolean isWebSocket = exchange.headers().containsValue(HttpHeaderNames.UPGRADE,
                 HttpHeaderValues.WEBSOCKET, true);
         if (route == null) {
