@@ -103,6 +103,7 @@ final class ServerCommand implements Callable<Integer> {
         server = started(config);
         logStart(config);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+        OldGeneration.collectWhenDoubled();
         Restarts restarts = new Restarts(System::nanoTime);
         while (true) {
             try {

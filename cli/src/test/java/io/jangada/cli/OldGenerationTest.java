@@ -1,0 +1,49 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Runs a JVM whose objects live just long enough to reach the old generation. */
+class OldGenerationTest {
+    @Test
+    void garbageDoesNotFillTheHeap() {
+        assertThat(largestHeapMib("-XX:+UseSerialGC")).isLessThan(400);
+    }
+
+    @Test
+    void anotherCollectorIsLeftAlone() {
+        assertThat(largestHeapMib("-XX:+UseG1GC")).isPositive();
+    }
+
+    private static long largestHeapMib(String collector) {
+        Program.Result result = Program.run(Map.of(), List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), collector,
+                "-Xms96m", "-Xmx1g", "-XX:NewSize=24m", "-XX:NewRatio=4", "-cp",
+                System.getProperty("java.class.path"), Churn.class.getName()));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return Long.parseLong(result.output().strip().lines().toList().getLast());
+    }
+
+    /** Allocates 1 GiB, and keeps the last 32 MiB. Prints the largest size of the heap, in MiB. */
+    static final class Churn {
+        private Churn() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            OldGeneration.collectWhenDoubled();
+            byte[][] kept = new byte[32][];
+            long largest = 0;
+            for (int i = 0; i < 1_024; i++) {
+                kept[i % kept.length] = new byte[1 << 20];
+                largest = Math.max(largest, Runtime.getRuntime().totalMemory());
+                Thread.sleep(Duration.ofMillis(1)); // Lets the notification thread run.
+            }
+            System.out.println(largest >> 20);
+        }
+    }
+}
