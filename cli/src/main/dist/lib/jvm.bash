@@ -72,6 +72,8 @@ options=(
 )
 # For programs that run for long. Inlining kept shallow: the code is as fast, and is there after half the time and half the CPU.
 server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+# The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
+server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # The young generation begins small, and grows with the rest of the heap.
 server_options+=(-Xms96m -XX:NewSize=24m -XX:NewRatio=4)
 huge_pages=/sys/kernel/mm/transparent_hugepage/enabled

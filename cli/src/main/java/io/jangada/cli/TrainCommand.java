@@ -7,8 +7,6 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.api.etcd.RangeRequest;
-import io.jangada.cli.client.EtcdClient;
 import io.jangada.cli.log.Logging;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
@@ -22,16 +20,12 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,17 +36,17 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
-    private static final int CLIENTS = 16;
-    private static final Duration LOAD_MAX = Duration.ofSeconds(40);
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+    /** Enough for the JVM to compile the methods of the JSON API. */
+    private static final int JSON_CALLS = 150;
 
     /** A number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
-    @Option(names = "--puts", defaultValue = "5000")
+    @Option(names = "--puts", defaultValue = "15000")
     private int puts;
 
     @Override
     public Integer call() throws Exception {
         Logging.configure("info", "json");
+        OldGeneration.collectWhenDoubled(); // A server needs its classes, too.
         Path folder = Files.createTempDirectory("jangada-train");
         try {
             train(folder);
@@ -76,7 +70,7 @@ final class TrainCommand implements Callable<Integer> {
             for (EtcdServer server : servers) {
                 server.ready().get(5, TimeUnit.MINUTES);
             }
-            load(endpoints);
+            TrainLoad.run(endpoints, puts);
             http("http://" + endpoints.getFirst());
             trainTls(folder.resolve("tls"), endpoints);
         } finally {
@@ -98,7 +92,8 @@ final class TrainCommand implements Callable<Integer> {
                             .trustManager(InsecureTrustManagerFactory.INSTANCE).build())
                     .build();
             try {
-                KVGrpc.newBlockingStub(channel).put(PutRequest.newBuilder().setKey(VALUE).build());
+                KVGrpc.newBlockingStub(channel).put(
+                        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
             } finally {
                 channel.shutdownNow();
             }
@@ -127,39 +122,18 @@ final class TrainCommand implements Callable<Integer> {
                 body.readAllBytes();
             }
         }
-        var range = (HttpURLConnection) URI.create(member + "/v3/kv/range").toURL()
-                .openConnection();
-        range.setDoOutput(true);
-        range.getOutputStream().write("{\"key\": \"a2V5\"}".getBytes(StandardCharsets.UTF_8));
-        try (InputStream body = range.getInputStream()) {
+        for (int i = 0; i < JSON_CALLS; i++) {
+            post(member + "/v3/kv/put");
+            post(member + "/v3/kv/range");
+        }
+    }
+
+    private static void post(String url) throws IOException {
+        var call = (HttpURLConnection) URI.create(url).toURL().openConnection();
+        call.setDoOutput(true);
+        call.getOutputStream().write("{\"key\": \"a2V5\"}".getBytes(StandardCharsets.UTF_8));
+        try (InputStream body = call.getInputStream()) {
             body.readAllBytes();
-        }
-    }
-
-    private void load(List<String> endpoints) {
-        long end = System.nanoTime() + LOAD_MAX.toNanos();
-        var left = new AtomicInteger(puts);
-        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-            for (int i = 0; i < CLIENTS; i++) {
-                int client = i;
-                clients.execute(
-                        () -> requests(endpoints.get(client % endpoints.size()), client, left,
-                                end));
-            }
-        }
-    }
-
-    private static void requests(String endpoint, int client, AtomicInteger left, long end) {
-        try (var etcd = new EtcdClient(List.of(endpoint), 5_000)) {
-            for (int i = 0; left.getAndDecrement() > 0 && System.nanoTime() - end < 0; i++) {
-                ByteString key = ByteString.copyFromUtf8("key-" + client + "-" + i % 500);
-                etcd.kv().put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build());
-                if (i % 4 == 0) {
-                    etcd.kv().range(RangeRequest.newBuilder().setKey(key).build());
-                    etcd.kv().range(
-                            RangeRequest.newBuilder().setKey(key).setSerializable(true).build());
-                }
-            }
         }
     }
 
