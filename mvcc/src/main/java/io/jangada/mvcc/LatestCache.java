@@ -10,16 +10,20 @@ import io.jangada.mvcc.backend.Table;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of the rows in CURRENT that transactions have read or written most recently. So a put to
- * a key in use need not read the backend for the previous value.
+ * a key in use need not read the backend for the previous value, nor does a read of that key.
  *
  * <p>Invariant: for each cached row, including the fact that there is no row, the cache matches the
  * backend after the last {@link #written} batch. It never sees batches that were not written. After
  * any other change to the backend, the caller must {@link #clear} the cache. Large rows are not
- * cached. Belongs to the apply loop.
+ * cached.
+ *
+ * <p>Only the apply loop changes the cache, under the write lock. Other threads use {@link #shared}
+ * and never wait: if the lock is taken, they read the backend.
  *
  * <p>Rows are stored one after the other in pages, and a new page replaces the oldest one. So a
  * cached row is not an object, which each young collection would have to copy.
@@ -37,6 +41,7 @@ final class LatestCache {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int NO_ROW = -1;
 
+    private final StampedLock lock = new StampedLock();
     private final int pageBytes;
     /** The pages, as a ring; null if not used yet. */
     private final @Nullable ByteBuffer[] pages;
@@ -50,6 +55,7 @@ final class LatestCache {
     /** The number of the page that receives new rows, counted from 1. */
     private long pageNumber = 1;
     private int used;
+    private long version;
 
     /** A cache that takes about {@code bytesMax} of heap; with 0 it caches nothing. */
     LatestCache(long bytesMax) {
@@ -66,20 +72,45 @@ final class LatestCache {
         return new Reader(this, state);
     }
 
+    /** The number of the backend's state that the cache matches. Each change of the backend raises it. */
+    long version() {
+        return version;
+    }
+
+    /**
+     * A reader of {@code state} for any thread. It uses the cache only while that is at
+     * {@code stateVersion}, and adds no rows.
+     */
+    BackendReader shared(BackendReader state, long stateVersion) {
+        return new SharedReader(this, state, stateVersion);
+    }
+
     /** Updates the cache with {@code batch}, which was written to the backend. */
     void written(Batch batch) {
-        for (Batch.Row row : batch.log(Table.CURRENT)) {
-            switch (row.change()) {
-                case Change.Put put -> hold(row.key(), Optional.of(put.value()));
-                case Change.Delete ignored -> forget(row.key());
+        long stamp = lock.writeLock();
+        try {
+            version++;
+            for (Batch.Row row : batch.log(Table.CURRENT)) {
+                switch (row.change()) {
+                    case Change.Put put -> hold(row.key(), Optional.of(put.value()));
+                    case Change.Delete ignored -> forget(row.key());
+                }
             }
+        } finally {
+            lock.unlockWrite(stamp);
         }
     }
 
     void clear() {
-        Arrays.fill(pages, null);
-        Arrays.fill(slots, 0);
-        used = 0;
+        long stamp = lock.writeLock();
+        try {
+            version++;
+            Arrays.fill(pages, null);
+            Arrays.fill(slots, 0);
+            used = 0;
+        } finally {
+            lock.unlockWrite(stamp);
+        }
     }
 
     /** The size of the pages in use. */
@@ -88,22 +119,51 @@ final class LatestCache {
     }
 
     private Optional<ByteString> get(ByteString key, BackendReader state) {
-        int slot = slot(key);
-        long place = slots[slot];
-        if (hashes[slot] == key.hashCode()
-                && place >>> PAGE_BITS > Math.max(0, pageNumber - pages.length)) {
-            ByteBuffer page = page(place >>> PAGE_BITS);
-            int begin = (int) place & (1 << PAGE_BITS) - 1;
-            if (isOf(key, page, begin)) {
-                return row(page, begin);
-            }
+        long place = place(key);
+        if (place != 0) {
+            return row(place);
         }
         Optional<ByteString> read = state.get(Table.CURRENT, key);
-        hold(key, read);
+        long stamp = lock.writeLock();
+        try {
+            hold(key, read);
+        } finally {
+            lock.unlockWrite(stamp);
+        }
         return read;
     }
 
-    private static boolean isOf(ByteString key, ByteBuffer page, int begin) {
+    private Optional<ByteString> getShared(ByteString key, BackendReader state, long stateVersion) {
+        long stamp = lock.tryReadLock();
+        if (stamp != 0) {
+            try {
+                long place = version == stateVersion ? place(key) : 0;
+                if (place != 0) {
+                    return row(place);
+                }
+            } finally {
+                lock.unlockRead(stamp);
+            }
+        }
+        return state.get(Table.CURRENT, key);
+    }
+
+    /** The position of the row of {@code key}, as in {@link #slots}; 0 if it is not cached. */
+    private long place(ByteString key) {
+        int slot = slot(key);
+        long place = slots[slot];
+        return hashes[slot] == key.hashCode()
+                && place >>> PAGE_BITS > Math.max(0, pageNumber - pages.length)
+                && isOf(key, place) ? place : 0;
+    }
+
+    private static int offset(long place) {
+        return (int) place & (1 << PAGE_BITS) - 1;
+    }
+
+    private boolean isOf(ByteString key, long place) {
+        ByteBuffer page = page(place >>> PAGE_BITS);
+        int begin = offset(place);
         if (page.getInt(begin) != key.size()) {
             return false;
         }
@@ -115,7 +175,9 @@ final class LatestCache {
         return true;
     }
 
-    private static Optional<ByteString> row(ByteBuffer page, int begin) {
+    private Optional<ByteString> row(long place) {
+        ByteBuffer page = page(place >>> PAGE_BITS);
+        int begin = offset(place);
         int length = page.getInt(begin + Integer.BYTES);
         return length == NO_ROW
                 ? Optional.empty()
@@ -172,6 +234,22 @@ final class LatestCache {
             pages[index] = page;
         }
         return page;
+    }
+
+    private record SharedReader(LatestCache cache, BackendReader state, long version)
+            implements
+                BackendReader {
+        @Override
+        public Optional<ByteString> get(Table table, ByteString key) {
+            return table == Table.CURRENT
+                    ? cache.getShared(key, state, version)
+                    : state.get(table, key);
+        }
+
+        @Override
+        public Cursor cursor(Table table, ByteString from, ByteString to) {
+            return state.cursor(table, from, to);
+        }
     }
 
     private record Reader(LatestCache cache, BackendReader state) implements BackendReader {

@@ -51,10 +51,10 @@ public final class MvccStore implements AutoCloseable {
     /** The threads that count keys. */
     private record Counting(Executor background, Executor applyLoop) {}
 
-    private MvccStore(Backend backend, Published published, long cacheBytesMax) {
+    private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
         this.cache = new LatestCache(cacheBytesMax);
-        this.published = published;
+        this.published = published(snapshot);
         this.compactor = new Compactor(backend, cache, published.reads());
     }
 
@@ -93,7 +93,7 @@ public final class MvccStore implements AutoCloseable {
             } else if (Rows.number(format.get()) != FORMAT_VERSION) {
                 throw new StoreVersionException(Rows.number(format.get()), FORMAT_VERSION);
             }
-            MvccStore store = new MvccStore(backend, published(snapshot), cacheBytesMax);
+            MvccStore store = new MvccStore(backend, snapshot, cacheBytesMax);
             opened = true;
             return store;
         } finally {
@@ -109,8 +109,8 @@ public final class MvccStore implements AutoCloseable {
         }
     }
 
-    private static Published published(BackendSnapshot snapshot) {
-        return new Published(snapshot,
+    private Published published(BackendSnapshot snapshot) {
+        return new Published(snapshot, cache,
                 snapshot.get(Table.META, Rows.REVISION).map(Rows::number).orElse(FIRST_REVISION),
                 snapshot.get(Table.META, Rows.COMPACT_REVISION).map(Rows::number)
                         .orElse(NEVER_COMPACTED),
@@ -237,7 +237,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private void publish(Reads after, KeyCounts counts) {
-        publish(new Published(backend.snapshot(), after.revision(), after.compactRevision(),
+        publish(new Published(backend.snapshot(), cache, after.revision(), after.compactRevision(),
                 counts));
     }
 

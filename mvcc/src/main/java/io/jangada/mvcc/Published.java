@@ -13,15 +13,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Published {
     private final BackendSnapshot snapshot;
     private final Reads reads;
+    private final LatestCache cache;
+    private final long cacheVersion;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    Published(BackendSnapshot snapshot, long revision, long compactRevision, KeyCounts counts) {
+    /** {@code cache} must match {@code snapshot} now. */
+    Published(BackendSnapshot snapshot, LatestCache cache, long revision, long compactRevision,
+            KeyCounts counts) {
         this.snapshot = snapshot;
+        this.cache = cache;
+        this.cacheVersion = cache.version();
         this.reads = new Reads(snapshot, revision, compactRevision, counts);
     }
 
     Reads reads() {
         return reads;
+    }
+
+    /** Reads of the same state that never wait for the disk. */
+    Reads readsInMemory() {
+        return new Reads(cache.shared(snapshot.inMemory(), cacheVersion), reads.revision(),
+                reads.compactRevision(), reads.counts());
     }
 
     BackendSnapshot snapshot() {

@@ -33,9 +33,7 @@ public final class ReadView implements AutoCloseable {
 
     /** See {@link MvccStore#viewInMemory}. */
     static ReadView inMemory(Published published) {
-        Reads all = published.reads();
-        return new ReadView(published, new Reads(published.snapshot().inMemory(), all.revision(),
-                all.compactRevision(), all.counts()));
+        return new ReadView(published, published.readsInMemory());
     }
 
     /** The latest revision in this view. */

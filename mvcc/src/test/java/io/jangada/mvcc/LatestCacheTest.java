@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What writers are spared to ask the backend, and that the bound holds. */
@@ -144,6 +145,57 @@ final class LatestCacheTest {
         put("a", "1");
         reader.get(Table.META, StoreContract.bytes("a"));
         assertThat(state.asked).containsExactly("a");
+    }
+
+    @Test
+    void otherThreadsReadCachedRowsButAddNone() {
+        put("a", "1");
+        BackendReader shared = cache.shared(state, cache.version());
+        assertThat(shared.get(Table.CURRENT, StoreContract.bytes("a")))
+                .contains(StoreContract.bytes("1"));
+        shared.get(Table.CURRENT, StoreContract.bytes("b"));
+        shared.get(Table.CURRENT, StoreContract.bytes("b"));
+        assertThat(state.asked).containsExactly("b", "b");
+    }
+
+    @Test
+    void aReaderOfAnOlderStateSeesNoNewerRow() {
+        BackendReader shared = cache.shared(state, cache.version());
+        put("a", "1");
+        assertThat(shared.get(Table.CURRENT, StoreContract.bytes("a"))).isEmpty();
+    }
+
+    @Test
+    void aReaderOfAReplacedStateSeesNoRowOfTheNewOne() {
+        BackendReader shared = cache.shared(new State(), cache.version());
+        cache.clear();
+        state.rows.put(StoreContract.bytes("a"), StoreContract.bytes("restored"));
+        assertThat(get("a")).contains("restored");
+        assertThat(shared.get(Table.CURRENT, StoreContract.bytes("a"))).isEmpty();
+    }
+
+    /** The cache is so small that the writer overwrites its pages all the time. */
+    @Test
+    void aViewAgreesWithItsRevisionWhileTheApplyLoopWrites() {
+        ByteString key = StoreContract.bytes("a");
+        try (MvccStore store = MvccStore.open(new MemoryBackend(), 1 << 10)) {
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+                for (long revision = 2; revision < 20_000; revision++) {
+                    ApplyBatch batch = store.beginBatch();
+                    WriteTxn txn = batch.begin();
+                    txn.put(key, StoreContract.bytes(Long.toString(revision)), 0);
+                    txn.commit();
+                    batch.commit();
+                }
+            });
+            do {
+                try (ReadView view = store.viewInMemory()) {
+                    assertThat(view.get(key).map(kv -> kv.value().toStringUtf8()).orElse("1"))
+                            .isEqualTo(Long.toString(view.revision()));
+                }
+            } while (!writer.isDone());
+            writer.join();
+        }
     }
 
     private void put(String key, String value) {
