@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * and never wait: if the lock is taken, they read the backend.
  *
  * <p>Rows are stored one after the other in pages, and a new page replaces the oldest one. So a
- * cached row is not an object, which each young collection would have to copy.
+ * cached row is not an object, which each young collection would have to copy. A row that fits
+ * into the place of its key's cached row overwrites it, so a few busy keys take few pages.
  */
 final class LatestCache {
     /** The greatest size of a cached row with its key. */
@@ -37,8 +38,9 @@ final class LatestCache {
     private static final int BYTES_A_SLOT = 256;
     /** A key may use any slot of its set. If all are taken, it takes that of the oldest row. */
     private static final int SET_SLOTS = 4;
-    /** The lengths of the key and of the row, which precede each row. */
-    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+    /** The lengths of the key, of the row and of its whole place. They precede each row. */
+    private static final int HEADER_BYTES = 3 * Integer.BYTES;
+    private static final int ROOM_AT = 2 * Integer.BYTES;
     private static final int NO_ROW = -1;
 
     private final StampedLock lock = new StampedLock();
@@ -191,18 +193,29 @@ final class LatestCache {
             forget(key);
             return;
         }
-        if (used + taken > pageBytes) {
+        long place = place(key);
+        if (place == 0 || taken > page(place >>> PAGE_BITS).getInt(offset(place) + ROOM_AT)) {
+            place = append(key, taken);
+        }
+        ByteBuffer page = page(place >>> PAGE_BITS);
+        page.position(offset(place)).putInt(key.size())
+                .putInt(row.map(ByteString::size).orElse(NO_ROW));
+        key.copyTo(page.position(offset(place) + HEADER_BYTES));
+        row.ifPresent(bytes -> bytes.copyTo(page));
+    }
+
+    /** Gives {@code key} a new place of {@code bytes}, and returns it. */
+    private long append(ByteString key, int bytes) {
+        if (used + bytes > pageBytes) {
             pageNumber++;
             used = 0;
         }
-        ByteBuffer page = page(pageNumber);
-        page.position(used).putInt(key.size()).putInt(row.map(ByteString::size).orElse(NO_ROW));
-        key.copyTo(page);
-        row.ifPresent(bytes -> bytes.copyTo(page));
+        page(pageNumber).putInt(used + ROOM_AT, bytes);
         int slot = slot(key);
         slots[slot] = pageNumber << PAGE_BITS | used;
         hashes[slot] = key.hashCode();
-        used += taken;
+        used += bytes;
+        return slots[slot];
     }
 
     private void forget(ByteString key) {

@@ -75,7 +75,7 @@ public final class MvccStore implements AutoCloseable {
      * As above, with another size of the cache.
      *
      * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no
-     *     cache. The cache fills up after this amount of writes, even if they all change one key
+     *     cache
      * @throws StoreVersionException if the backend has another format
      */
     public static MvccStore open(Backend backend, long cacheBytesMax) {

@@ -148,6 +148,28 @@ final class LatestCacheTest {
     }
 
     @Test
+    void aBusyKeyTakesNoMoreRoom() {
+        put("a", "v".repeat(1000));
+        long bytes = cache.bytes();
+        for (int i = 0; i < 100; i++) {
+            put("a", "v".repeat(1000));
+            put("a", "v");
+        }
+        assertThat(get("a")).contains("v");
+        assertThat(cache.bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aLongerRowLeavesItsNeighborAlone() {
+        put("a", "1");
+        put("b", "2");
+        put("a", "11");
+        assertThat(get("a")).contains("11");
+        assertThat(get("b")).contains("2");
+        assertThat(state.asked).isEmpty();
+    }
+
+    @Test
     void otherThreadsReadCachedRowsButAddNone() {
         put("a", "1");
         BackendReader shared = cache.shared(state, cache.version());
@@ -174,7 +196,6 @@ final class LatestCacheTest {
         assertThat(shared.get(Table.CURRENT, StoreContract.bytes("a"))).isEmpty();
     }
 
-    /** The cache is so small that the writer overwrites its pages all the time. */
     @Test
     void aViewAgreesWithItsRevisionWhileTheApplyLoopWrites() {
         ByteString key = StoreContract.bytes("a");
