@@ -15,10 +15,9 @@ import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
+import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.local.LocalAddress;
-import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -55,8 +54,10 @@ public final class WarmUp {
     static String put() throws IOException {
         GatewayRoute route = Objects.requireNonNull(Gateway.route("/v3/kv/put"));
         PutRequest request = (PutRequest) route.parse(PUT);
-        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1,
-                new DefaultThreadFactory("warm-up", true), LocalIoHandler.newFactory());
+        // Applications that embed a member may bring Netty 4.1, which has no successor of this class.
+        @SuppressWarnings("deprecation")
+        EventLoopGroup loop = new DefaultEventLoopGroup(1,
+                new DefaultThreadFactory("warm-up", true));
         try {
             return route.print(call(request, loop));
         } finally {
