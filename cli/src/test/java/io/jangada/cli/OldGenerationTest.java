@@ -17,7 +17,7 @@ class OldGenerationTest {
     }
 
     @Test
-    void anotherCollectorIsLeftAlone() {
+    void anotherCollectorCausesNoFailure() {
         assertThat(largestHeapMib("-XX:+UseG1GC")).isPositive();
     }
 
