@@ -11,30 +11,24 @@ import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.rocksdb.AbstractNativeReference;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
@@ -81,18 +75,6 @@ public final class RocksBackend implements Backend {
      * as long.
      */
     private static final long STOPPED_MILLIS = 5;
-    /**
-     * The number of files in a table's first level that starts a merge. A higher number makes
-     * writes cheaper.
-     */
-    private static final int FILES_BEFORE_MERGE = 8;
-    /**
-     * RocksDB merges a file at once if it has many deletion marks in close sequence: at least half
-     * of 2,048 consecutive rows. Readers would have to skip them.
-     */
-    private static final String MERGED_FOR_DELETIONS = "{id=CompactOnDeletionCollector;"
-            + "window_size=2048;deletion_trigger=1024;deletion_ratio=0}";
-
     /**
      * A flush, with the merges that follow it, may need this many times the size of the flushed
      * memory.
@@ -239,11 +221,11 @@ public final class RocksBackend implements Backend {
             RocksLimits limits) {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY,
-                tableOptions(Table.META, cache, filter, limits)));
+                TableOptions.of(Table.META, cache, filter, limits)));
         for (Table table : Table.ALL) {
             String name = table.name().toLowerCase(Locale.ROOT);
             descriptors.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII),
-                    tableOptions(table, cache, filter, limits)));
+                    TableOptions.of(table, cache, filter, limits)));
         }
         return descriptors;
     }
@@ -264,59 +246,6 @@ public final class RocksBackend implements Backend {
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(INFO_LOGS_KEPT);
-    }
-
-    /**
-     * The options of {@code table}, which depend on how its rows change:
-     * <ul>
-     * <li>CURRENT and the small tables: their rows are overwritten, so files are merged level by
-     * level. Files in the first level are merged soon and need no compression. Reads ask for single
-     * rows, so a filter tells which files do not have a row.
-     * <li>HISTORY: keys only increase, so files do not overlap and can move to lower levels
-     * unchanged. This requires the same compression on all levels. The files stay there for an hour
-     * before RocksDB may rewrite them. By default it would do so at once, only to remove some
-     * sequence numbers; after an hour, compaction has deleted many of the rows. Reads ask only for
-     * existing rows, so there is no filter.
-     * <li>INDEX: it has few and small rows, which are never overwritten. Reads are sequential, so
-     * there is no filter.
-     * </ul> Indexes and filters are partitioned. As a single block, the filter of a file with
-     * 500,000 keys would be larger than a shard of the cache. It would never be cached, and each
-     * look-up would read it from the file.
-     */
-    private static ColumnFamilyOptions tableOptions(Table table, Cache cache, BloomFilter filter,
-            RocksLimits limits) {
-        BlockBasedTableConfig blocks = new BlockBasedTableConfig().setBlockCache(cache)
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true);
-        ColumnFamilyOptions options = rewrittenAfter(
-                table == Table.HISTORY ? Duration.ofHours(1) : Duration.ZERO)
-                .setWriteBufferSize(limits.writeBuffersBytes() / 2);
-        switch (table) {
-            case HISTORY -> options.setLevelCompactionDynamicLevelBytes(true)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION);
-            case INDEX -> options.setLevelCompactionDynamicLevelBytes(true)
-                    .setLevel0FileNumCompactionTrigger(FILES_BEFORE_MERGE)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION);
-            case CURRENT, LEASE, LEASE_KEYS, META -> {
-                blocks.setFilterPolicy(filter);
-                options.setLevelCompactionDynamicLevelBytes(true)
-                        .setLevel0FileNumCompactionTrigger(FILES_BEFORE_MERGE)
-                        .setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION,
-                                CompressionType.LZ4_COMPRESSION));
-            }
-        }
-        return options.setTableFormatConfig(blocks);
-    }
-
-    /* The Java API has no methods for these options. */
-    private static ColumnFamilyOptions rewrittenAfter(Duration delay) {
-        Properties properties = new Properties();
-        properties.setProperty("bottommost_file_compaction_delay",
-                Long.toString(delay.toSeconds()));
-        properties.setProperty("table_properties_collectors", MERGED_FOR_DELETIONS);
-        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
     }
 
     /** Creates the exception for the failed {@code action}. */

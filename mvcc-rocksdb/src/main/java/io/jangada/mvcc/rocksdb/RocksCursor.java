@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
+import io.jangada.mvcc.backend.Table;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -33,7 +34,9 @@ final class RocksCursor implements Cursor {
             Snapshot snapshot, ByteString from, ByteString to) {
         this.backend = backend;
         this.from = from;
-        this.readOptions = new ReadOptions().setSnapshot(snapshot);
+        // Compactions, hashes and watches read the history once. It would only fill the cache.
+        this.readOptions = new ReadOptions().setSnapshot(snapshot)
+                .setFillCache(family.getID() != backend.family(Table.HISTORY).getID());
         if (to.isEmpty()) {
             this.upperBound = null;
         } else {
