@@ -18,7 +18,8 @@ import java.util.OptionalLong;
  *
  * <p>Initially, the count of a section is unknown, and its rows must be read. A {@link KeySurvey}
  * counts these sections, and splits those that have grown too long. Commits keep the sums exact,
- * because each event says whether it creates or deletes its key.
+ * because each event says whether it creates or deletes its key. {@link StoredCounts} keeps them
+ * for the next start.
  *
  * <p>The number of sections is limited, so that a commit may copy the sums.
  */
@@ -81,7 +82,8 @@ final class KeyCounts {
         this.wanting = wanting;
     }
 
-    private static KeyCounts of(List<Section> sections, int sectionRowsBefore) {
+    /** The counts of {@code sections}, which cover the table in ascending order. */
+    static KeyCounts of(List<Section> sections, int sectionRowsBefore) {
         int sectionRows = sectionRowsBefore;
         List<Section> fewer = sections;
         while (fewer.size() > SECTIONS_MAX) {
@@ -253,15 +255,19 @@ final class KeyCounts {
      */
     KeyCounts with(List<Section> parts) {
         int replaced = section(parts.getFirst().start);
-        List<Section> sections = new ArrayList<>(starts.length + parts.size());
-        for (int i = 0; i < starts.length; i++) {
-            if (i == replaced) {
-                sections.addAll(parts);
-            } else {
-                sections.add(new Section(starts[i], keys[i], rows[i], surveyedRows[i]));
-            }
-        }
+        List<Section> sections = toSections();
+        sections.remove(replaced);
+        sections.addAll(replaced, parts);
         return of(sections, sectionRows);
+    }
+
+    /** A new list of all sections, in ascending order. */
+    List<Section> toSections() {
+        List<Section> sections = new ArrayList<>(starts.length);
+        for (int i = 0; i < starts.length; i++) {
+            sections.add(new Section(starts[i], keys[i], rows[i], surveyedRows[i]));
+        }
+        return sections;
     }
 
     /**
@@ -280,6 +286,16 @@ final class KeyCounts {
                     : rowsOfKeys(state, i == first ? from : starts[i], i == last ? to : end(i));
         }
         return count;
+    }
+
+    /** A lower bound of {@link #count} that reads no rows. */
+    long knownKeys(ByteString from, ByteString to) {
+        int end = to.isEmpty() ? starts.length : section(to);
+        long known = 0;
+        for (int i = section(from) + 1; i < end; i++) {
+            known += Math.max(0, keys[i]);
+        }
+        return known;
     }
 
     private static long rowsOfKeys(BackendReader state, ByteString from, ByteString to) {

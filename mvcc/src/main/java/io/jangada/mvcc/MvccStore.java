@@ -35,6 +35,7 @@ public final class MvccStore implements AutoCloseable {
     private final LatestCache cache;
     private @Nullable CommitListener listener;
     private Compactor compactor;
+    private StoredCounts storedCounts = new StoredCounts();
     /**
      * The state that the open batch reads; null without a batch. It stays usable if another thread
      * calls {@link #close}.
@@ -110,11 +111,12 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private Published published(BackendSnapshot snapshot) {
-        return new Published(snapshot, cache,
-                snapshot.get(Table.META, Rows.REVISION).map(Rows::number).orElse(FIRST_REVISION),
-                snapshot.get(Table.META, Rows.COMPACT_REVISION).map(Rows::number)
-                        .orElse(NEVER_COMPACTED),
-                KeyCounts.UNKNOWN);
+        long revision = snapshot.get(Table.META, Rows.REVISION).map(Rows::number)
+                .orElse(FIRST_REVISION);
+        long compactRevision = snapshot.get(Table.META, Rows.COMPACT_REVISION).map(Rows::number)
+                .orElse(NEVER_COMPACTED);
+        return new Published(snapshot, cache, revision, compactRevision, StoredCounts
+                .load(new Reads(snapshot, revision, compactRevision, KeyCounts.UNKNOWN)));
     }
 
     /** Sets the listener for commits. There is one at a time. */
@@ -220,6 +222,7 @@ public final class MvccStore implements AutoCloseable {
         if (pending.isEmpty()) {
             return;
         }
+        storedCounts.maybeRenew(pending, published.reads(), after);
         backend.write(pending);
         cache.written(pending);
         publish(after, after.counts());
@@ -270,7 +273,8 @@ public final class MvccStore implements AutoCloseable {
     /**
      * Starts counting keys. The {@linkplain RangeResult#count count} of a large range is then as
      * cheap as that of a small one, and reads skip long sequences of deleted keys. Without this, or
-     * before a range is counted, the store counts its keys one by one.
+     * before a range is counted, the store counts its keys one by one. A large store keeps the
+     * counts for the next time it opens.
      *
      * @param background runs tasks that briefly read the disk, while the apply loop continues
      * @param applyLoop takes the results as tasks of the apply loop
@@ -320,7 +324,7 @@ public final class MvccStore implements AutoCloseable {
         return compactor.finishedRevision();
     }
 
-    /** The number of keys; empty before {@link #countKeys} has counted them. Any thread. */
+    /** The number of keys; empty until they are {@linkplain #countKeys counted}. Any thread. */
     public OptionalLong keys() {
         return published.reads().counts().total();
     }
@@ -389,6 +393,7 @@ public final class MvccStore implements AutoCloseable {
         mark(false);
         publish(published(backend.snapshot()));
         compactor = new Compactor(backend, cache, published.reads());
+        storedCounts = new StoredCounts();
         survey = null;
         surveyIfWanted();
         if (listener != null) {

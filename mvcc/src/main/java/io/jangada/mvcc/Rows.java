@@ -20,6 +20,7 @@ final class Rows {
     static final ByteString COMPACT_REVISION = ByteString.copyFromUtf8("scompactRevision");
     static final ByteString FINISHED_COMPACT_REVISION = ByteString
             .copyFromUtf8("sfinishedCompactRevision");
+    static final ByteString KEY_COUNTS = ByteString.copyFromUtf8("skeyCounts");
     static final ByteString RESTORING = ByteString.copyFromUtf8("srestoring");
     static final ByteString FORMAT = ByteString.copyFromUtf8("sformat");
 
