@@ -51,7 +51,7 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
         return at == revision
                 ? counts.count(reader, range.key(), range.end())
-                : countBack(range, at);
+                : OlderCount.of(this, range, at);
     }
 
     /** See {@link ReadView#page}. */
@@ -313,19 +313,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
     }
 
-    private long countBack(KeyRange range, long at) {
-        long count = 0;
-        try (Cursor rows = reader.cursor(Table.CURRENT, range.key(), range.end());
-                Lookback lookback = new Lookback(reader, range)) {
-            for (; rows.isValid(); rows.next()) {
-                count += lookback.find(rows.key(), link(rows), at).isPut() ? 1 : 0;
-            }
-        }
-        return count;
-    }
-
-    /* The head of a row is enough for a count, and values may be long. */
-    private static Link link(Cursor rows) {
+    /** The link of the row at {@code rows}. It reads only the head, because values may be long. */
+    static Link link(Cursor rows) {
         return Version.link(rows.valueHead(Version.HEAD_BYTES_MAX));
     }
 
