@@ -111,6 +111,26 @@ final class BatchBuffer {
         return buffer.flip();
     }
 
+    /**
+     * The sealed batch for the position {@code offset}. If it enters a new block of the file, the
+     * blanks that the file has there follow it up to the end of that block.
+     *
+     * <p>Linux must read a block that is not cached before it can write a part of it, and the log
+     * would wait for that read (Linux: ext4_block_write_begin).
+     */
+    ByteBuffer withBlanks(RecordFormat format, long offset, long fileBytes) {
+        int block = RecordFormat.BLOCK_BYTES;
+        long blockEnd = Math.ceilDiv(offset + sealedEnd, block) * block;
+        boolean entersBlock = offset <= blockEnd - block;
+        int bytes = entersBlock ? (int) (Math.min(blockEnd, fileBytes) - offset) : sealedEnd;
+        buffer.clear().position(sealedEnd);
+        reserve(bytes - sealedEnd);
+        while (buffer.position() + Long.BYTES <= bytes) {
+            buffer.putLong(format.blank().word());
+        }
+        return buffer.flip();
+    }
+
     void clear() {
         records = 0;
         sealedEnd = 0;

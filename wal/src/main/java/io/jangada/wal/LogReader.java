@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogReader implements Closeable {
     private static final int PIECE_BYTES = 1 << 16;
-    private static final int BLOCK_BYTES = 1 << 12;
 
     private final Disk disk;
     private final Path directory;
@@ -132,11 +131,12 @@ final class LogReader implements Closeable {
      */
     private static void blank(Wal.ActiveSegment segment, long to) throws IOException {
         Blank blank = segment.format().blank();
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        ByteBuffer blanks = blank.bytes(BLOCK_BYTES);
+        ByteBuffer block = ByteBuffer.allocate(RecordFormat.BLOCK_BYTES);
+        ByteBuffer blanks = blank.bytes(RecordFormat.BLOCK_BYTES);
         int count;
         for (long at = segment.end(); at < to; at += count) {
-            count = (int) Math.min(to - at, BLOCK_BYTES - at % BLOCK_BYTES);
+            count = (int) Math.min(to - at,
+                    RecordFormat.BLOCK_BYTES - at % RecordFormat.BLOCK_BYTES);
             segment.file().read(block.clear().limit(count), at);
             if (!blank.covers(block, 0, count)) {
                 segment.file().write(blanks.clear().limit(count), at);

@@ -31,6 +31,8 @@ final class RecordFormat {
     static final int HEADER_BYTES = 48;
     static final int ALIGNMENT = 8;
     static final int SECTOR_BYTES = 512;
+    /** The usual size of a file system's blocks. */
+    static final int BLOCK_BYTES = 4 << 10;
 
     static final byte ENTRY = 1;
     static final byte HARD_STATE = 2;

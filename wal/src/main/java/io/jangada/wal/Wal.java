@@ -511,8 +511,8 @@ public final class Wal implements Closeable {
      * and the next force covers everything that a failed one has dropped.
      */
     private void writeBatch() throws WalFailedException, WalFullException {
-        ByteBuffer batch = buffer.seal(active.format(), active.end(), nextBatch);
-        int bytes = batch.remaining();
+        int bytes = buffer.seal(active.format(), active.end(), nextBatch).remaining();
+        ByteBuffer batch = buffer.withBlanks(active.format(), active.end(), active.fileBytes());
         long end = active.end() + bytes;
         try {
             active.file().write(batch, active.end());
