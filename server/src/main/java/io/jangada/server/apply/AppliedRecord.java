@@ -26,7 +26,10 @@ final class AppliedRecord {
         ConfState conf = state.confState();
         List<List<Long>> lists = List.of(conf.voters(), conf.learners(), conf.votersOutgoing(),
                 conf.learnersNext());
-        int ids = lists.stream().mapToInt(List::size).sum();
+        int ids = 0;
+        for (List<Long> list : lists) {
+            ids += list.size();
+        }
         ByteBuffer out = ByteBuffer
                 .allocate(2 + Long.BYTES * (2 + ids) + Integer.BYTES * LISTS);
         out.put((byte) version).putLong(state.last().term()).putLong(state.last().index())
