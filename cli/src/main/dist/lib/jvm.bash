@@ -75,7 +75,7 @@ server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=5
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # The young generation begins small, and grows with the rest of the heap.
-server_options+=(-Xms96m -XX:NewSize=24m -XX:NewRatio=4)
+server_options+=(-Xms96m -XX:NewSize=20m -XX:NewRatio=4)
 huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
 if [[ -r $huge_pages && $(<"$huge_pages") == *"[madvise]"* ]]; then # The kernel gives them only to those who ask.
   server_options+=(-XX:+UseTransparentHugePages)
