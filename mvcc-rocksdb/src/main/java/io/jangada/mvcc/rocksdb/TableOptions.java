@@ -31,6 +31,12 @@ final class TableOptions {
      */
     private static final Duration HISTORY_REWRITE_DELAY = Duration.ofHours(1);
 
+    /**
+     * With this, RocksDB removes the blocks of deleted files from its cache, which they would
+     * otherwise fill. The value is the one that RocksDB suggests (options.h).
+     */
+    private static final String UNCACHE_AGGRESSIVENESS = "300";
+
     private TableOptions() {}
 
     /**
@@ -44,7 +50,8 @@ final class TableOptions {
             RocksLimits limits) {
         BlockBasedTableConfig blocks = new BlockBasedTableConfig().setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
+                // A file of HISTORY would stay pinned after its move to a lower level.
+                .setPinL0FilterAndIndexBlocksInCache(table != Table.HISTORY)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true);
         ColumnFamilyOptions options = switch (table) {
@@ -93,6 +100,7 @@ final class TableOptions {
     private static ColumnFamilyOptions with(String name, String value) {
         Properties properties = new Properties();
         properties.setProperty(name, value);
+        properties.setProperty("uncache_aggressiveness", UNCACHE_AGGRESSIVENESS);
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
     }
 }
