@@ -194,8 +194,8 @@ class EtcdImportTest {
     @Test
     void voteIsImported() {
         EtcdLog log = new EtcdLog(1, 2, 5, 3, 6, 0, List.of());
-        assertThat(EtcdImport.hardState(applied(4), log)).isEqualTo(new HardState(5, 3, 1_006));
-        assertThat(EtcdImport.hardState(applied(6), log)).isEqualTo(new HardState(6, 0, 1_006));
+        assertThat(EtcdMember.hardState(applied(4), log)).isEqualTo(new HardState(5, 3, 1_006));
+        assertThat(EtcdMember.hardState(applied(6), log)).isEqualTo(new HardState(6, 0, 1_006));
     }
 
     private static AppliedState applied(long term) {
