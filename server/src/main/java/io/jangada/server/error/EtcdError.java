@@ -70,7 +70,7 @@ public enum EtcdError {
     LEADER_CHANGED(Status.Code.UNAVAILABLE, "etcdserver: leader changed"),
     /** Not capable. */
     NOT_CAPABLE(Status.Code.FAILED_PRECONDITION, "etcdserver: not capable"),
-    /** Server stopped. */
+    /** Server stopped. The other members may still apply the request. */
     STOPPED(Status.Code.UNAVAILABLE, "etcdserver: server stopped"),
     /** Context deadline exceeded: there was no leader for the whole request timeout, so the request was certainly not proposed. */
     NEVER_PROPOSED(Status.Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
@@ -157,6 +157,50 @@ public enum EtcdError {
     /** The gRPC status for the client. */
     public Status status() {
         return status;
+    }
+
+    /**
+     * Whether this error says that the request was not carried out, and never will be (law 11). Only then may a client repeat any write.
+     * After all other errors, the outcome is unknown. docs/api.md has the same list.
+     *
+     * <p>Code that fails after a request has had an effect must not answer with a refusal: it uses {@link #TIMEOUT}.
+     */
+    public boolean isRefusal() {
+        return switch (this) {
+            // A member cannot take the request now.
+            case TOO_MANY_REQUESTS, NO_LEADER, NOT_LEADER, LEADER_CHANGED, NOT_CAPABLE, NO_SPACE,
+                    CORRUPT, NOT_SUPPORTED_FOR_LEARNER ->
+                true;
+            // The request is invalid.
+            case EMPTY_KEY, VALUE_PROVIDED, LEASE_PROVIDED, TOO_MANY_OPS, DUPLICATE_KEY,
+                    INVALID_SORT_OPTION, REQUEST_TOO_LARGE, LEASE_TTL_TOO_LARGE,
+                    INVALID_CLIENT_API_VERSION ->
+                true;
+            // Keys or leases forbid it.
+            case KEY_NOT_FOUND, COMPACTED, FUTURE_REVISION, LEASE_NOT_FOUND, LEASE_EXISTS -> true;
+            // The caller may not send it.
+            case PERMISSION_DENIED, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY, AUTH_FAILED,
+                    NO_PASSWORD_USER, AUTH_NOT_ENABLED, VERIFY_ONLY_KEY ->
+                true;
+            // Users or roles forbid it.
+            case USER_EXISTS, USER_NOT_FOUND, ROLE_EXISTS, ROLE_NOT_FOUND, ROLE_EMPTY,
+                    ROLE_NOT_GRANTED, PERMISSION_NOT_GIVEN, PERMISSION_NOT_GRANTED,
+                    ROOT_USER_NOT_FOUND, ROOT_ROLE_NOT_FOUND, INVALID_AUTH_MANAGEMENT,
+                    PASSWORD_TOO_LONG ->
+                true;
+            // The cluster's members forbid it.
+            case MEMBER_EXISTS, MEMBER_NOT_FOUND, PEER_URL_EXISTS, MEMBER_BAD_URLS,
+                    NOT_ENOUGH_STARTED, UNHEALTHY, MEMBER_NOT_LEARNER, LEARNER_NOT_READY,
+                    TOO_MANY_LEARNERS, BAD_LEADER_TRANSFEREE, WRONG_DOWNGRADE_FORMAT,
+                    INVALID_DOWNGRADE_TARGET, NO_INFLIGHT_DOWNGRADE ->
+                true;
+            // The entry may be in a log.
+            case STOPPED, TIMEOUT, TIMEOUT_LEADER_FAIL, TIMEOUT_CONNECTION_LOST -> false;
+            // A client gets the same code and text when its own deadline is over.
+            case NEVER_PROPOSED -> false;
+            // No write gets this error.
+            case WATCH_CANCELED -> false;
+        };
     }
 
     /** The status as an exception without a stack trace. */
