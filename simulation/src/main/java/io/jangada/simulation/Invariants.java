@@ -57,6 +57,7 @@ final class Invariants {
     /** For each member that is starting, the log that it has found. */
     private final Map<Long, DurableLog> starting = new HashMap<>();
     private final Commits commits = new Commits();
+    private final Repeats repeats = new Repeats();
     private final MessageChecks messageChecks;
     private long appliedMax;
     private @Nullable Violation broken;
@@ -132,6 +133,16 @@ final class Invariants {
     /** Checks the status of {@code member}. */
     void look(long member) {
         keep(() -> messageChecks.look(member));
+    }
+
+    /** A member answers the client's write {@code number} with {@code error}. */
+    void failed(long number, EtcdError error) {
+        keep(() -> repeats.failed(number, error));
+    }
+
+    /** The first member applies an entry with the client's write {@code number}. */
+    void written(long number, ApplyResult result) {
+        keep(() -> repeats.applied(number, result));
     }
 
     /** {@code member} answers a linearizable read that it received at {@code cameNanos}. */

@@ -274,6 +274,7 @@ final class SimulatedClient {
 
         @Override
         public void failed(EtcdError error) {
+            world.invariants().failed(number, error);
             answer(Translation.failure(error));
         }
 

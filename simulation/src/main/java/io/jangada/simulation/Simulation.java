@@ -85,7 +85,11 @@ public final class Simulation {
         } catch (InvalidProtocolBufferException malformed) {
             throw new Violation("well-formed entries", String.valueOf(malformed));
         }
-        world.trueOutcomes().applied(request, result);
+        long number = request.getHeader().getID();
+        if (number != 0) {
+            world.invariants().written(number, result);
+            world.trueOutcomes().applied(number, result);
+        }
         if (result instanceof ApplyResult.Done done) {
             expiries.applied(request, command.id().term(), done.revision());
             world.unknowns().applied(request);

@@ -77,9 +77,9 @@ final class Translation {
             case FUTURE_REVISION -> new Response.Refused(Response.Reason.FUTURE_REVISION);
             case LEASE_NOT_FOUND -> new Response.Refused(Response.Reason.LEASE_NOT_FOUND);
             case LEASE_EXISTS -> new Response.Refused(Response.Reason.LEASE_EXISTS);
-            case NO_SPACE, TOO_MANY_REQUESTS, REQUEST_TOO_LARGE, DUPLICATE_KEY, TOO_MANY_OPS ->
-                new Response.Refused(Response.Reason.OTHER);
-            default -> new Response.Unknown();
+            default -> error.isRefusal()
+                    ? new Response.Refused(Response.Reason.OTHER)
+                    : new Response.Unknown();
         };
     }
 }

@@ -2,7 +2,6 @@
 package io.jangada.simulation;
 
 import com.google.protobuf.MessageLite;
-import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.checker.history.History;
 import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Response;
@@ -32,15 +31,13 @@ final class TrueOutcomes {
         return ++lastNumber;
     }
 
-    /** The cluster applied {@code request}. */
-    void applied(InternalRaftRequest request, ApplyResult result) {
-        if (request.getHeader().getID() != 0) {
-            outcomes.putIfAbsent(request.getHeader().getID(), switch (result) {
-                case ApplyResult.Done(MessageLite response, long revision) ->
-                    EtcdWords.response(response, revision);
-                case ApplyResult.Rejected(EtcdError error) -> Translation.failure(error);
-            });
-        }
+    /** The cluster applied the proposal {@code number}. */
+    void applied(long number, ApplyResult result) {
+        outcomes.put(number, switch (result) {
+            case ApplyResult.Done(MessageLite response, long revision) ->
+                EtcdWords.response(response, revision);
+            case ApplyResult.Rejected(EtcdError error) -> Translation.failure(error);
+        });
     }
 
     /** The client got no answer to {@code operation}, whose proposal has {@code number}. */

@@ -1,0 +1,43 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.error.EtcdError;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks what a client relies on when it repeats a write: a {@linkplain EtcdError#isRefusal refused}
+ * write has no effect, now or later, and no member repeats a write by itself. Writes are named by the
+ * numbers in their proposals.
+ */
+final class Repeats {
+    private final Map<Long, ApplyResult> results = new HashMap<>();
+    private final Map<Long, EtcdError> refusals = new HashMap<>();
+
+    /** A member answered the write {@code number} with {@code error}. */
+    void failed(long number, EtcdError error) {
+        if (error.isRefusal()) {
+            refusals.put(number, error);
+            compare(number);
+        }
+    }
+
+    /** The cluster applied an entry with the write {@code number}. */
+    void applied(long number, ApplyResult result) {
+        if (results.put(number, result) != null) {
+            throw new Violation("one write makes one entry",
+                    "write " + number + " is applied for the second time");
+        }
+        compare(number);
+    }
+
+    private void compare(long number) {
+        EtcdError refusal = refusals.get(number);
+        if (refusal != null && results.get(number) instanceof ApplyResult.Done done) {
+            throw new Violation("a refused write has no effect",
+                    "write " + number + " gets \"" + refusal.status().getDescription()
+                            + "\", but is carried out at revision " + done.revision());
+        }
+    }
+}
