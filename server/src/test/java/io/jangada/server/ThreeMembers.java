@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ final class ThreeMembers implements AutoCloseable {
     ThreeMembers(Path folder, int snapshotCount) throws Exception {
         this(folder, snapshotCount, UnaryOperator.identity(), "http://",
                 NettyChannelBuilder::usePlaintext);
+    }
+
+    /** Members with the settings of {@code change}. */
+    ThreeMembers(Path folder, UnaryOperator<ServerConfig.Builder> change) throws Exception {
+        this(folder, 10_000, change, "http://", NettyChannelBuilder::usePlaintext);
     }
 
     /** Members with {@code https} client URLs and with the settings of {@code change}. The connections use {@code tls}. */
@@ -108,6 +114,11 @@ final class ThreeMembers implements AutoCloseable {
         servers[member] = server;
         channels.get(member).resetConnectBackoff();
         return server;
+    }
+
+    /** The server of {@code member}, which must run. */
+    EtcdServer server(int member) {
+        return Objects.requireNonNull(servers[member]);
     }
 
     void stop(int member) {

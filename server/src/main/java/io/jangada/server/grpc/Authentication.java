@@ -37,6 +37,15 @@ public final class Authentication {
     private final Passwords passwords;
     private final Tokens tokens;
 
+    /** Receives a new token. One of the methods is called, once. */
+    interface Answer {
+        /** The token is valid; the store is at {@code revision}. */
+        void given(String token, long revision);
+
+        /** There is no token: {@code error} says why. */
+        void failed(EtcdError error);
+    }
+
     /** Authenticates the clients of {@code member}. */
     public Authentication(LocalMember member, AuthStore auth, Passwords passwords,
             Tokens tokens) {
@@ -90,7 +99,17 @@ public final class Authentication {
         out.onError(error.exception());
     }
 
-    private void give(String user, long checkedRevision, Reply answer) {
+    /** Gives a token to {@code user}, whom this member has already identified. The token is empty if authentication is off. Any thread. */
+    void give(String user, Answer answer) {
+        AuthState state = auth.state();
+        if (state.enabled()) {
+            give(user, state.revision(), answer);
+        } else {
+            answer.given("", member.store().revision());
+        }
+    }
+
+    private void give(String user, long checkedRevision, Answer answer) {
         switch (tokens) {
             case JwtTokens jwt -> jwt.give(user, checkedRevision).ifPresentOrElse(
                     token -> answer.given(token, member.store().revision()),
@@ -99,7 +118,7 @@ public final class Authentication {
         }
     }
 
-    private void propose(String user, long checkedRevision, String letters, Reply answer) {
+    private void propose(String user, long checkedRevision, String letters, Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder()
                 .setAuthenticate(InternalAuthenticateRequest.newBuilder().setName(user)
                         .setSimpleToken(SimpleTokens.digest(letters)))
@@ -119,7 +138,7 @@ public final class Authentication {
     }
 
     /** The answer to a client whose password is correct. */
-    private final class Reply {
+    private final class Reply implements Answer {
         private final AuthenticateRequest request;
         private final String address;
         private final StreamObserver<AuthenticateResponse> out;
@@ -133,13 +152,15 @@ public final class Authentication {
             this.attempts = attempts;
         }
 
-        void given(String token, long revision) {
+        @Override
+        public void given(String token, long revision) {
             out.onNext(AuthenticateResponse.newBuilder().setHeader(member.header(revision))
                     .setToken(token).build());
             out.onCompleted();
         }
 
-        void failed(EtcdError error) {
+        @Override
+        public void failed(EtcdError error) {
             if (error == EtcdError.AUTH_OLD_REVISION && attempts > 1) {
                 check(request, address, out, attempts - 1);
             } else {

@@ -18,6 +18,7 @@ import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Members;
 import io.jangada.server.cluster.ClusterChange;
+import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
@@ -44,6 +45,19 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.member = member;
         this.clock = clock;
         this.leader = leader;
+    }
+
+    /**
+     * Serves {@code member}, and passes changes to the leader's client port.
+     *
+     * @param changes carries out the changes while this member leads
+     * @deprecated use the constructor that takes {@link LeaderCalls}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public ClusterService(LocalMember member, ClusterChanges changes, InstantSource clock,
+            LeaderLink link) {
+        this(member, clock, link.calls(changes));
     }
 
     @Override
@@ -76,10 +90,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         PeerUrls urls = PeerUrls.parse(request.getPeerURLsList());
         long id = ClusterIds.memberId(urls.texts(),
                 Long.toString(clock.instant().getEpochSecond()));
+        // The peer URLs identify the new member in the answer: behind a LeaderLink, the leader chooses the ID.
         change(new ClusterChange.Add(id, urls, request.getIsLearner()), out,
                 members -> MemberAddResponse.newBuilder().setHeader(header())
                         .addAllMembers(members)
-                        .setMember(members.stream().filter(one -> one.getID() == id)
+                        .setMember(members.stream()
+                                .filter(one -> one.getPeerURLsList().equals(urls.texts()))
                                 .findAny().orElse(Member.getDefaultInstance()))
                         .build());
     }

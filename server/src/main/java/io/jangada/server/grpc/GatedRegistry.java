@@ -65,7 +65,8 @@ public final class GatedRegistry extends HandlerRegistry {
         for (BindableService service : services) {
             Set<String> written = Arrays.stream(service.getClass().getDeclaredMethods())
                     .map(Method::getName).collect(Collectors.toSet());
-            ServerServiceDefinition bound = ServerInterceptors.intercept(service, guards);
+            ServerServiceDefinition bound = ServerInterceptors
+                    .intercept(ServerInterceptors.intercept(service, guards), new Forwarded());
             definitions.add(bound);
             for (ServerMethodDefinition<?, ?> method : bound.getMethods()) {
                 String name = String.valueOf(method.getMethodDescriptor().getBareMethodName());

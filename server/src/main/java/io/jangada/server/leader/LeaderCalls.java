@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.leader;
 
+import io.grpc.Context;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
@@ -25,7 +26,7 @@ public final class LeaderCalls {
     /** The connection to the other members: {@link RaftHost#ask}. */
     @FunctionalInterface
     public interface Peers {
-        /** Asks {@code member}, and waits up to {@code patience}. */
+        /** Asks {@code member}, and waits up to {@code patience}. Runs in the gRPC context of the client's call. */
         CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience);
     }
 
@@ -46,6 +47,7 @@ public final class LeaderCalls {
         private final LeaderQuestion question;
         private final Bytes encoded;
         private final Consumer<LeaderAnswer> answer;
+        private final Context context = Context.current();
         private final long deadlineNanos = member.nanos()
                 + member.config().requestTimeout().toNanos();
         private int attempts;
@@ -72,7 +74,7 @@ public final class LeaderCalls {
             } else if (status.leader() == 0) {
                 received(attempt, new LeaderAnswer.Again());
             } else {
-                askPeer(attempt, status.leader());
+                context.run(() -> askPeer(attempt, status.leader()));
             }
         }
 
