@@ -1,0 +1,81 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The comparison behind {@link ReleasedApiTest} finds each kind of change. */
+class ApiChangesTest {
+    private static final Map<String, String> RELEASED = Map.of(
+            "module-info.java",
+            "module lib { exports lib; exports lib.old; exports lib.internal; }",
+            "lib/Api.java", """
+                    package lib;
+                    public class Api {
+                        public enum Longer { A }
+                        public enum Swapped { A, B }
+                        public record Wider(int a) {}
+                        public sealed interface Choice { record A() implements Choice {} }
+                        public interface Opened {}
+                        public interface Callback {}
+                        enum Hidden { A }
+                        public void gone() {}
+                    }""",
+            "lib/old/Old.java", "package lib.old; public class Old {}",
+            "lib/internal/Wiring.java", "package lib.internal; public enum Wiring { A, B }");
+    private static final Map<String, String> PRESENT = Map.of(
+            "module-info.java", "module lib { exports lib; exports lib.internal; }",
+            "lib/Api.java", """
+                    package lib;
+                    public class Api {
+                        public enum Longer { A, B }
+                        public enum Swapped { B, A }
+                        public record Wider(int a, int b) { public Wider(int a) { this(a, 0); } }
+                        public sealed interface Choice {
+                            record A() implements Choice {}
+                            record B() implements Choice {}
+                        }
+                        public sealed interface Opened { record A() implements Opened {} }
+                        public interface Callback { void added(); }
+                        enum Hidden { A, B }
+                        public void added() {}
+                    }""",
+            "lib/old/Old.java", "package lib.old; public class Old {}",
+            "lib/internal/Wiring.java", "package lib.internal; public enum Wiring { C }");
+
+    @Test
+    void findsWhatBreaksAProgramAndNothingElse(@TempDir Path directory) throws IOException {
+        ApiChanges changes = new ApiChanges(compile(RELEASED, directory.resolve("released")),
+                compile(PRESENT, directory.resolve("present")));
+
+        assertThat(changes.reshapedTypes()).containsOnlyKeys("lib.Api$Longer", "lib.Api$Swapped",
+                "lib.Api$Wider", "lib.Api$Choice", "lib.Api$Opened");
+        assertThat(changes.breaks()).satisfiesExactlyInAnyOrder(
+                line -> assertThat(line).isEqualTo("lib.old.Old: gone, or no longer exported"),
+                line -> assertThat(line).isEqualTo("lib.Api gone()V: METHOD_REMOVED"),
+                line -> assertThat(line).contains("Callback.added", "METHOD_ADDED_TO_INTERFACE"));
+    }
+
+    private static Jars compile(Map<String, String> sources, Path folder) throws IOException {
+        Path classes = folder.resolve("classes");
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "--release", "21", "-d", classes.toString()));
+        for (Map.Entry<String, String> source : sources.entrySet()) {
+            Path file = folder.resolve(source.getKey());
+            Files.createDirectories(file.getParent());
+            arguments.add(Files.writeString(file, source.getValue()).toString());
+        }
+        assertThat(ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err,
+                arguments.toArray(String[]::new))).isZero();
+        return new Jars(List.of(Jars.pack(classes, folder.resolve("lib.jar"))));
+    }
+}
