@@ -110,6 +110,11 @@ final class MemberProcess implements AutoCloseable {
         command.set(command.indexOf(flag) + 1, value);
     }
 
+    /** Uses {@code launcher}, the {@code bin/jangada} of a distribution, for all further starts. */
+    void launcher(Path launcher) {
+        command.set(0, launcher.toString());
+    }
+
     /** Sets the environment variable {@code name} for all further starts. */
     void environment(String name, String value) {
         environment.put(name, value);
@@ -227,6 +232,11 @@ final class MemberProcess implements AutoCloseable {
         return status()
                 .filter(s -> s.getLeader() != 0 && s.getLeader() == s.getHeader().getMemberId())
                 .isPresent();
+    }
+
+    /** The connection to the member, for other stubs. */
+    ManagedChannel channel() {
+        return channel;
     }
 
     /** A stub for reads and writes. Each call ends after {@code timeoutMillis}. */
