@@ -18,6 +18,7 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrantResponse;
 import io.jangada.api.etcd.LeaseRevokeResponse;
+import io.jangada.api.etcd.RequestHeader;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
@@ -254,7 +255,9 @@ public final class Applier implements StateMachine<ApplyResult> {
             });
             MessageLite response = auth.apply(batch, request, command.id().index(), effects)
                     .map(Applier::response)
-                    .orElseGet(() -> dispatch(batch, command.id(), request, effects));
+                    .orElseGet(() -> request.getHeader().getFromEtcd()
+                            ? dispatchAsEtcd(batch, command.id(), request, effects)
+                            : dispatch(batch, command.id(), request, effects));
             return new ApplyResult.Done(response, batch.revision());
         } catch (RequestRejected rejected) {
             return new ApplyResult.Rejected(rejected.error());
@@ -298,6 +301,13 @@ public final class Applier implements StateMachine<ApplyResult> {
         };
     }
 
+    /* etcd has no limit for one entry. The import has checked that the heap suffices. */
+    private MessageLite dispatchAsEtcd(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
+            List<Runnable> effects) {
+        allowance = Allowance.unlimited();
+        return dispatch(batch, entry, Unanswered.of(request), effects);
+    }
+
     private MessageLite dispatch(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
             List<Runnable> effects) {
         if (isCorrupt && isRefusedWhenCorrupt(request)) {
@@ -325,13 +335,13 @@ public final class Applier implements StateMachine<ApplyResult> {
         }
         if (request.hasLeaseRevoke()) {
             long id = request.getLeaseRevoke().getID();
-            if (inTxn(batch, txn -> txn.revokeLease(id, revokedKeysMax()))) {
+            if (inTxn(batch, txn -> txn.revokeLease(id, revokedKeysMax(request)))) {
                 effects.add(() -> observer.leaseRevoked(id));
             }
             return LeaseRevokeResponse.getDefaultInstance();
         }
         if (request.hasAlarm()) {
-            return alarm(batch, request.getAlarm(), effects);
+            return alarm(batch, request.getAlarm(), request.getHeader(), effects);
         }
         if (request.hasCorruptCheck()) {
             return check(batch, entry.index(), request.getCorruptCheck(), effects);
@@ -376,8 +386,10 @@ public final class Applier implements StateMachine<ApplyResult> {
     }
 
     /* If a lease has more keys than that, its revocation is proposed again until the lease is gone. */
-    private int revokedKeysMax() {
-        return version >= ALLOWANCE_VERSION ? REVOKED_KEYS_MAX : Integer.MAX_VALUE;
+    private int revokedKeysMax(InternalRaftRequest request) {
+        return version >= ALLOWANCE_VERSION && !request.getHeader().getFromEtcd()
+                ? REVOKED_KEYS_MAX
+                : Integer.MAX_VALUE;
     }
 
     private void rejectWhenFull() {
@@ -458,7 +470,7 @@ public final class Applier implements StateMachine<ApplyResult> {
         return AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.CORRUPT).build();
     }
 
-    private AlarmResponse alarm(ApplyBatch batch, AlarmRequest request,
+    private AlarmResponse alarm(ApplyBatch batch, AlarmRequest request, RequestHeader header,
             List<Runnable> effects) {
         AlarmResponse.Builder response = AlarmResponse.newBuilder();
         AlarmMember named = AlarmMember.newBuilder().setMemberID(request.getMemberID())
@@ -469,7 +481,7 @@ public final class Applier implements StateMachine<ApplyResult> {
                             || alarm.getAlarm() == request.getAlarm())
                     .forEach(response::addAlarms);
             case ACTIVATE -> {
-                if (isAlarm(named.getAlarm())) {
+                if (isAlarm(named.getAlarm(), header)) {
                     Members.raise(batch, named);
                     response.addAlarms(named);
                 }
@@ -488,10 +500,11 @@ public final class Applier implements StateMachine<ApplyResult> {
         return response.build();
     }
 
-    private static boolean isAlarm(AlarmType type) {
+    private static boolean isAlarm(AlarmType type, RequestHeader header) {
         return switch (type) {
             case NOSPACE, CORRUPT -> true;
-            case NONE, UNRECOGNIZED -> false;
+            case NONE -> false;
+            case UNRECOGNIZED -> header.getFromEtcd(); // etcd stores alarms of any type.
         };
     }
 

@@ -99,10 +99,14 @@ public final class Members {
                         .build()));
     }
 
-    /** Removes a member and its alarms, and stores its ID as removed. */
+    /** Removes a member, and stores its ID as removed. */
     static void remove(ApplyBatch batch, long id) {
         batch.deleteMeta(memberName(id));
         batch.putMeta(name(REMOVED, id), ByteString.EMPTY);
+    }
+
+    /** Lowers all alarms of a member. */
+    static void lowerAll(ApplyBatch batch, long id) {
         alarms(batch).stream().filter(alarm -> alarm.getMemberID() == id)
                 .forEach(alarm -> lower(batch, alarm));
     }
