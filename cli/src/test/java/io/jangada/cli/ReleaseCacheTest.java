@@ -1,0 +1,93 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the cache with a small repository, whose builds only write a file. */
+class ReleaseCacheTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // Set by JUnit.
+    private Path folder;
+
+    @BeforeEach
+    void createRepository() {
+        assumeTrue(Program.isInstalled("git"), "git is not installed");
+        git(folder, "init", "clone");
+    }
+
+    @Test
+    void buildsTheSourcesOfTheCommitOnce() throws Exception {
+        String first = commit("echo first >>$dist/built");
+        commit("echo second >>$dist/built");
+
+        Path built = cacheOf("clone").distribution(first);
+        Folders.delete(folder.resolve("clone"));
+
+        assertThat(cacheOf("clone").distribution(first)).isEqualTo(built);
+        assertThat(built.resolve("built")).hasContent("first");
+    }
+
+    @Test
+    void aBuildThatFailsHalfwayLeavesNothingForTheNextOne() throws Exception {
+        Path network = folder.resolve("network");
+        String commit = commit("echo part >>$dist/built; [ -e '" + network
+                + "' ] || { echo no network; exit 1; }");
+
+        assertThatIOException().isThrownBy(() -> cacheOf("clone").distribution(commit))
+                .withMessageContainingAll(commit, "no network");
+        Files.createFile(network);
+
+        assertThat(cacheOf("clone").distribution(commit).resolve("built")).hasContent("part");
+    }
+
+    @Test
+    void aShallowCloneGetsTheCommandThatCompletesIt() throws Exception {
+        String first = commit("echo first >$dist/built");
+        commit("echo second >$dist/built");
+        git(folder, "clone", "--depth=1", folder.resolve("clone").toUri().toString(), "shallow");
+
+        assertThatIOException().isThrownBy(() -> cacheOf("shallow").distribution(first))
+                .withMessageContainingAll(first, "git fetch --unshallow");
+        git(folder.resolve("shallow"), "fetch", "--unshallow");
+
+        assertThat(cacheOf("shallow").distribution(first).resolve("built")).hasContent("first");
+    }
+
+    private ReleaseCache cacheOf(String clone) {
+        return new ReleaseCache(folder.resolve(clone), folder.resolve("cache"));
+    }
+
+    /** Commits a script {@code jangada} that runs {@code build}. Returns the commit. */
+    private String commit(String build) throws IOException {
+        Path clone = folder.resolve("clone");
+        Path script = Files.writeString(clone.resolve("jangada"),
+                "#!/bin/sh\ndist=cli/target/quick/dist\nmkdir -p $dist\n" + build + "\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        git(clone, "add", "jangada");
+        git(clone, "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit",
+                "--message=release");
+        return git(clone, "rev-parse", "HEAD").strip();
+    }
+
+    private static String git(Path directory, String... arguments) {
+        var command = new ArrayList<>(List.of("git", "-C", directory.toString()));
+        command.addAll(List.of(arguments));
+        // The user's configuration could ask for signatures, or run hooks.
+        Program.Result result = Program.run(Map.of("GIT_CONFIG_GLOBAL", "/dev/null"), command);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+}
