@@ -1,0 +1,166 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.Compare;
+import io.jangada.api.etcd.DeleteRangeRequest;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseRevokeRequest;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RequestOp;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.server.error.EtcdError;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * A prefix with more data than a small heap holds, and the requests that touch all of it. If the cluster refuses a request, the next one
+ * covers fewer keys. So the request that the cluster carries out is nearly the largest that it admits. For one thread.
+ */
+final class BulkKeys {
+    /** How the data is divided. */
+    enum Shape {
+        /** Version 1 holds the values of the keys that it deletes or compares; version 2 does not. */
+        LARGE_VALUES(90, 0, 1_400_000),
+        /** All versions hold the keys that they delete. */
+        LONG_KEYS(7_000, 8_000, 0),
+        /** Version 1 revokes their lease at one revision; version 2 deletes 100,000 keys at a time. */
+        MANY_KEYS(100_500, 0, 0);
+
+        private final int keyCount;
+        private final int keyPaddingBytes;
+        private final int valueBytes;
+
+        Shape(int keyCount, int keyPaddingBytes, int valueBytes) {
+            this.keyCount = keyCount;
+            this.keyPaddingBytes = keyPaddingBytes;
+            this.valueBytes = valueBytes;
+        }
+    }
+
+    private static final int TXN_BYTES_MAX = 1_400_000;
+    private static final long TTL_SECONDS = 3_600;
+
+    private final LargeRequests requests;
+    private final Ledger ledger;
+    private final Shape shape;
+    private final long lease;
+    /** The keys before this number are deleted. */
+    private int first;
+
+    private BulkKeys(MixedCluster cluster, Shape shape, long lease) {
+        this.requests = new LargeRequests(cluster);
+        this.ledger = cluster.ledger();
+        this.shape = shape;
+        this.lease = lease;
+    }
+
+    /** Puts the keys through {@code receiver}, all with one lease. A cluster has only one such prefix. */
+    static BulkKeys put(MixedCluster cluster, MemberProcess receiver, Shape shape) {
+        long lease = Calls.answered(receiver, kv -> leases(kv)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())).getID();
+        var keys = new BulkKeys(cluster, shape, lease);
+        keys.fill(receiver);
+        cluster.print("put " + shape + " through " + MixedCluster.name(receiver));
+        return keys;
+    }
+
+    private void fill(MemberProcess receiver) {
+        int keysATxn = Math.clamp(TXN_BYTES_MAX / (shape.keyPaddingBytes + shape.valueBytes + 1), 1,
+                LargeRequests.TXN_OPS_MAX);
+        String padding = "k".repeat(shape.keyPaddingBytes);
+        ByteString value = Calls.zeros(shape.valueBytes);
+        for (int from = 0; from < shape.keyCount; from += keysATxn) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            IntStream.range(from, Math.min(from + keysATxn, shape.keyCount)).forEach(number -> txn
+                    .addSuccess(Calls.op(Calls.put(key(number) + padding, value).setLease(lease))));
+            Calls.answered(receiver, kv -> kv.txn(txn.build()));
+        }
+        ledger.expectCount(all(), shape.keyCount);
+    }
+
+    Shape shape() {
+        return shape;
+    }
+
+    /** Compares as many keys as {@code receiver} admits, in a transaction that writes. */
+    void compare(MemberProcess receiver) {
+        largestAdmitted(count -> requests.transact(receiver, "compare of " + count + " keys",
+                TxnRequest.newBuilder()
+                        .addCompare(Compare.newBuilder().setKey(next(count).getKey())
+                                .setRangeEnd(next(count).getRangeEnd())
+                                .setResult(Compare.CompareResult.GREATER).setVersion(-1))
+                        .build()));
+    }
+
+    /** Reads as many keys as {@code receiver} admits, in a transaction that writes. */
+    void read(MemberProcess receiver) {
+        largestAdmitted(count -> requests.transact(receiver, "read of " + count + " keys",
+                TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestRange(next(count))).build()));
+    }
+
+    /** Deletes as many keys as {@code receiver} admits. */
+    void delete(MemberProcess receiver) {
+        ledger.forgetCount(all());
+        int deleted = largestAdmitted(count -> requests.send(receiver,
+                "deletion of " + count + " keys",
+                kv -> kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(next(count).getKey())
+                        .setRangeEnd(next(count).getRangeEnd()).build())));
+        first += deleted;
+        ledger.expectCount(all(), shape.keyCount - first);
+    }
+
+    /** Revokes the lease, which deletes all keys that are left. */
+    void revoke(MemberProcess receiver) {
+        ledger.forgetCount(all());
+        try {
+            assertThat(requests.send(receiver, "revocation with " + left() + " keys",
+                    kv -> leases(kv)
+                            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())))
+                    .isTrue();
+        } catch (StatusRuntimeException failed) {
+            if (!Calls.is(failed, EtcdError.LEASE_NOT_FOUND)) { // An earlier attempt has revoked it.
+                throw failed;
+            }
+        }
+        first = shape.keyCount;
+        ledger.expectCount(all(), 0);
+    }
+
+    private int largestAdmitted(IntPredicate isCarriedOut) {
+        int count = left();
+        while (count > 0 && !isCarriedOut.test(count)) {
+            assertThat(count).as("the keys of a refused request").isGreaterThan(1);
+            count = count * 2 / 3;
+        }
+        return count;
+    }
+
+    private int left() {
+        return shape.keyCount - first;
+    }
+
+    /** The range of the first {@code count} keys that are left. */
+    private RangeRequest next(int count) {
+        return Calls.range(key(first), key(first + count)).build();
+    }
+
+    private RangeRequest all() {
+        return Calls.range(key(0), key(shape.keyCount)).build();
+    }
+
+    private static String key(int number) {
+        return "bulk/" + (1_000_000 + number);
+    }
+
+    private static LeaseGrpc.LeaseBlockingStub leases(KVGrpc.KVBlockingStub kv) {
+        return LeaseGrpc.newBlockingStub(kv.getChannel())
+                .withDeadline(kv.getCallOptions().getDeadline());
+    }
+}

@@ -1,0 +1,315 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.HashKVRequest;
+import io.jangada.api.etcd.HashKVResponse;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.ReadView;
+import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.server.apply.Applier;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A cluster of real processes under load, whose members may run different releases. It prints each step. Each wait fails as soon as a
+ * member ends that the test did not stop. For one thread.
+ */
+final class MixedCluster {
+    /** The maximum heap of a member. */
+    enum Heap {
+        /**
+         * Less than the {@link BulkKeys} need, and the least that this build expects of an earlier release. The oldest release starts only
+         * if it gets all three sizes.
+         */
+        SMALL("-Xms48m -Xmn16m -Xmx128m"), DEFAULT("");
+
+        private final String options;
+
+        Heap(String options) {
+            this.options = options;
+        }
+    }
+
+    /** The steps of a test. */
+    interface Script {
+        void run(MixedCluster cluster) throws IOException, InterruptedException;
+    }
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofMillis(40);
+    private static final int WRITES_A_STEP = 10;
+    private static final String VOTES_AGAIN = "member has caught up and votes again";
+    private static final String STARTS_AGAIN = "the member starts again";
+    private static final String VERSION_RAISED = "all members know a newer version";
+
+    private final long beginNanos = System.nanoTime();
+    private final Ledger ledger = new Ledger();
+    private final List<MemberProcess> members;
+    private final PacedLoad load;
+    private final Map<MemberProcess, Heap> heaps = new HashMap<>();
+    /** The members that must be running, with their programs. */
+    private final Map<MemberProcess, Release> running = new HashMap<>();
+    /** The members that lost their data and do not vote yet, each with the length of its log at the loss. */
+    private final Map<MemberProcess, Integer> wiped = new HashMap<>();
+
+    private MixedCluster(List<MemberProcess> members, List<Heap> heaps) {
+        this.members = List.copyOf(members);
+        for (int i = 0; i < members.size(); i++) {
+            this.heaps.put(members.get(i), heaps.get(i));
+            members.get(i).environment("JANGADA_JAVA_OPTS",
+                    MemberProcess.JAVA_OPTIONS + " " + heaps.get(i).options);
+        }
+        load = new PacedLoad(members, ledger);
+    }
+
+    /**
+     * Begins a cluster with the release {@code first}, and runs {@code script}. Then asserts that the members agree, and have kept every
+     * promise of the {@link #ledger}.
+     *
+     * @param heaps one for each member
+     * @param flags for all members of all releases
+     */
+    static void run(Path folder, Release first, List<Heap> heaps, List<String> flags, Script script)
+            throws IOException, InterruptedException {
+        var all = new ArrayList<>(List.of("--heartbeat-interval=100", "--election-timeout=700"));
+        all.addAll(flags);
+        try (var processes = new Cluster(heaps.size(), folder, all.toArray(String[]::new))) {
+            var cluster = new MixedCluster(processes.members(), heaps);
+            try {
+                cluster.print("begin with " + first + " heaps=" + heaps + " flags=" + flags);
+                for (MemberProcess member : cluster.members) {
+                    cluster.launch(member, first);
+                }
+                cluster.awaitReady();
+                script.run(cluster);
+                cluster.finish();
+            } catch (AssertionError | StatusRuntimeException failed) {
+                throw new AssertionError(
+                        failed.getMessage() + "\nThe members' logs and data are in "
+                                + folder + ". Their logs end with:\n" + cluster.members.stream()
+                                        .map(MemberProcess::lastLogged)
+                                        .collect(Collectors.joining("\n")),
+                        failed);
+            } finally {
+                cluster.load.close();
+            }
+        }
+    }
+
+    List<MemberProcess> members() {
+        return members;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    Heap heap(MemberProcess member) {
+        return requireNonNull(heaps.get(member));
+    }
+
+    /** The program of a member that runs. */
+    Release release(MemberProcess member) {
+        return requireNonNull(running.get(member));
+    }
+
+    boolean isUpgraded(MemberProcess member) {
+        return release(member).equals(Release.THIS_BUILD);
+    }
+
+    /** Stops {@code member} with SIGTERM. */
+    void stop(MemberProcess member) throws InterruptedException {
+        expectEnd("stop", member);
+        member.stop();
+    }
+
+    /** Stops {@code member} with SIGKILL. */
+    void kill(MemberProcess member) throws InterruptedException {
+        expectEnd("kill", member);
+        member.kill();
+    }
+
+    private void expectEnd(String step, MemberProcess member) {
+        assertNoneHasEnded();
+        print(step + " " + name(member));
+        running.remove(member);
+    }
+
+    /** Deletes the data directory of a stopped member. */
+    void wipe(MemberProcess member) throws IOException {
+        print("wipe " + name(member));
+        Folders.delete(member.dataDir());
+        wiped.put(member, member.logged().length());
+    }
+
+    /** Starts a stopped member, and waits until another member may stop. */
+    void start(MemberProcess member, Release release) throws IOException {
+        launch(member, release);
+        awaitReady();
+    }
+
+    /** Starts a stopped member, and does not wait. */
+    void launch(MemberProcess member, Release release) throws IOException {
+        print("start " + name(member) + " with " + release);
+        member.launcher(release.launcher());
+        member.start();
+        running.put(member, release);
+    }
+
+    /** Takes a stopped member back as the documents advise: if the earlier release refuses a file, it gets an empty directory. */
+    void goBack(MemberProcess member, Release earlier) throws IOException {
+        int logLength = member.logged().length();
+        launch(member, earlier);
+        running.remove(member);
+        await(name(member) + " to be ready or to end", () -> !member.isAlive() || isReady(member));
+        if (member.isAlive()) {
+            running.put(member, earlier);
+            awaitReady();
+            return;
+        }
+        assertThat(member.logged().substring(logLength)).as("why %s refuses to start", earlier)
+                .containsPattern("but this program (reads|knows)");
+        wipe(member);
+        start(member, earlier);
+    }
+
+    /** Waits until all running members are ready and vote, and the cluster takes writes. */
+    void awaitReady() {
+        for (MemberProcess member : running.keySet()) {
+            await(name(member) + " to be ready", () -> isReady(member));
+            member.channel().resetConnectBackoff();
+            // The earlier releases say that they are ready before they vote.
+            Integer logLength = wiped.remove(member);
+            if (logLength != null) {
+                await(name(member) + " to vote again",
+                        () -> member.logged().indexOf(VOTES_AGAIN, logLength) >= 0);
+            }
+        }
+        awaitWrites();
+    }
+
+    private static boolean isReady(MemberProcess member) {
+        try {
+            var call = (HttpURLConnection) URI
+                    .create("http://" + member.clientEndpoint() + "/readyz").toURL()
+                    .openConnection();
+            call.setReadTimeout((int) WAIT_MAX.toMillis());
+            try {
+                return call.getResponseCode() == HttpURLConnection.HTTP_OK;
+            } finally {
+                call.disconnect();
+            }
+        } catch (IOException ignored) { // The member does not listen yet.
+            return false;
+        }
+    }
+
+    /** Waits until the running members have acknowledged some more writes. */
+    void awaitWrites() {
+        long target = load.acknowledgedCount() + WRITES_A_STEP;
+        await("acknowledged writes", () -> load.acknowledgedCount() >= target);
+    }
+
+    /** Waits until the cluster has gone from the version of {@code from} to the version of {@code to}. */
+    void awaitVersion(Release from, Release to) {
+        if (to.version() > from.version()) {
+            Pattern line = Pattern.compile(VERSION_RAISED + ".*version\\W+" + to.version() + "\\b");
+            await("the leader to raise the version to " + to.version(),
+                    () -> members.stream().anyMatch(one -> line.matcher(one.logged()).find()));
+            print("the version is " + to.version());
+        }
+    }
+
+    /** Asserts that all members run, and have the same history up to the latest acknowledged write. */
+    void assertAgreement() {
+        long revision = members.stream().mapToLong(this::revision).max().orElseThrow();
+        var hashes = new ArrayList<String>();
+        for (MemberProcess member : members) {
+            assertThat(revision(member)).as("the revision of %s", name(member))
+                    .isGreaterThanOrEqualTo(revision);
+            HashKVResponse hash = MaintenanceGrpc.newBlockingStub(member.channel())
+                    .withDeadlineAfter(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
+                    .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
+            hashes.add(hash.getHash() + " from revision " + hash.getCompactRevision());
+        }
+        assertThat(hashes).as("the members' hashes at revision %s", revision)
+                .containsOnly(hashes.getFirst());
+    }
+
+    private long revision(MemberProcess member) {
+        try {
+            return Calls.revision(member);
+        } finally {
+            assertNoneHasEnded(); // A member that has ended is the better explanation of a failed call.
+        }
+    }
+
+    private void finish() throws InterruptedException {
+        load.close();
+        assertAgreement();
+        members.forEach(ledger::assertKeptBy);
+        assertThat(members.stream().filter(member -> member.logged().contains(STARTS_AGAIN))
+                .map(MixedCluster::name)).as("members that have restarted by themselves").isEmpty();
+        if (members.stream().allMatch(this::isUpgraded)) {
+            for (MemberProcess member : members) {
+                stop(member);
+                assertThat(storedVersion(member)).as("the version in the state of %s", name(member))
+                        .isEqualTo(Release.THIS_BUILD.version());
+            }
+        }
+        print("passed: " + ledger);
+    }
+
+    private static int storedVersion(MemberProcess stopped) {
+        try (MvccStore store = MvccStore.open(
+                RocksBackend.open(stopped.dataDir().resolve("member/db"), RocksLimits.DEFAULT));
+                ReadView view = store.view()) {
+            return Applier.version(view);
+        }
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        Cluster.await(what, (int) WAIT_MAX.toSeconds(), () -> {
+            assertNoneHasEnded();
+            boolean holds = condition.getAsBoolean();
+            if (!holds) {
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            return holds;
+        });
+    }
+
+    private void assertNoneHasEnded() {
+        assertThat(running.keySet().stream().filter(member -> !member.isAlive())
+                .map(member -> name(member) + " with " + release(member)))
+                .as("members that have ended by themselves").isEmpty();
+    }
+
+    /** Prints a step with its time. */
+    void print(String step) {
+        System.out.printf("%6d ms  %s%n",
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos), step);
+    }
+
+    static String name(MemberProcess member) {
+        return member.dataDir().getFileName().toString();
+    }
+}
