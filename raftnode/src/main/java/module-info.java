@@ -12,4 +12,7 @@ module io.jangada.raftnode {
     requires org.jctools.core;
 
     exports io.jangada.raftnode;
+
+    // No API. The server needs it, and has no module name to which it could be limited.
+    exports io.jangada.raftnode.internal;
 }

@@ -75,7 +75,7 @@ class ArrowsTest {
         List<String> parts = List.of("loops", "trace", "entries", "membership", "host", "snapshots",
                 "group",
                 "leadership",
-                "recovery", "gossip", "apply", "log", "reads", "sessions", "messages");
+                "recovery", "gossip", "apply", "log", "reads", "sessions", "messages", "internal");
         for (int i = 0; i < parts.size(); i++) {
             String[] above = parts.subList(i + 1, parts.size()).stream()
                     .map(part -> "io.jangada.raftnode." + part).toArray(String[]::new);

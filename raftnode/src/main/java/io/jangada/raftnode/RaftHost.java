@@ -86,7 +86,6 @@ public final class RaftHost implements AutoCloseable {
     private static final long CLOSE_MILLIS = 5_000;
     private static final int SNAPSHOTS_RETAINED = 3;
 
-    private final long clusterId;
     private final HostParts parts;
     private final EventLoop walLoop;
     private final HostNetwork transport;
@@ -121,18 +120,18 @@ public final class RaftHost implements AutoCloseable {
     private RaftHost(RaftHostBuilder from, HostNetwork transport, EventLoop nodeLoop,
             EventLoop walLoop, WalRecovery recovery, SnapshotStore snapshots, SlotFile record)
             throws IOException {
-        clusterId = from.clusterId();
         this.transport = transport;
         unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
         this.walLoop = walLoop;
         this.record = record;
-        MemberFile member = new MemberFile(record, new WalIdentity(clusterId, from.memberId()),
+        MemberFile member = new MemberFile(record,
+                new WalIdentity(from.clusterId(), from.memberId()),
                 from.random().nextLong(), walLoop, nodeLoop, this::fail);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
                 from.tracing());
-        parts = new HostParts(from.memberId(), nodeLoop,
+        parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
                 from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
-                new WalWriter(recovery.wal(), walLoop, instruments), snapshots,
+                from.disk(), new WalWriter(recovery.wal(), walLoop, instruments), snapshots,
                 transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
@@ -240,6 +239,48 @@ public final class RaftHost implements AutoCloseable {
         }
         checkOpen();
         return node;
+    }
+
+    /**
+     * Begins a new group with the state in an {@linkplain RaftNode#export export}, and starts it. This member is its only voter: start the
+     * others with {@link GroupStart#JOIN}, and {@linkplain Membership#addVoter add} them. After a restart, call {@link #start} as usual.
+     * Blocks while it applies the export, on the caller's thread.
+     *
+     * <p>This host must have another cluster ID than the export's, and therefore a directory of its own. The network then keeps the old
+     * members out, should they return.
+     *
+     * <p>After a crash or a failure, open the host again and repeat the call. The group has either not begun, or has begun with the whole
+     * state; then the call says so.
+     *
+     * @param export the file, on the host's {@linkplain RaftHostBuilder#disk disk}
+     * @param config has this member alone. The group may have the old number or another one
+     * @param machine of the kind that made the export. The call replaces any state that it has
+     * @throws IOException if the disk fails, or the file is no intact export
+     * @throws IllegalArgumentException if the export has this host's cluster ID, if {@code config} has other members, if the group has
+     *     begun on this host, and as {@link #start} does
+     * @throws IllegalStateException if the host is closed, now or meanwhile
+     */
+    public <R> RaftNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        requireNonNull(export, "export");
+        requireNonNull(config, "config");
+        requireNonNull(machine, "machine");
+        checkOpen();
+        ConfigChecks.check(config, parts, recordBytesMax);
+        long group = config.group();
+        if (found.containsKey(group) || !begun.add(group)) {
+            throw new IllegalArgumentException("group " + group + " has begun on this host: call"
+                    + " start to continue it, or use an empty directory");
+        }
+        try {
+            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
+            HardState hardState = new HardState(first.id().term(), 0, first.index());
+            writeNow(group, false, first, hardState);
+            found.put(group, new WalRecovery.Group(group, hardState, first, List.of()));
+        } finally {
+            begun.remove(group);
+        }
+        return start(config, machine);
     }
 
     /**
@@ -513,7 +554,7 @@ public final class RaftHost implements AutoCloseable {
             RaftNode<?> node = groups.get(group);
             return node == null
                     ? Optional.empty()
-                    : Optional.of(new Roster(clusterId, node.roster()).encode())
+                    : Optional.of(new Roster(parts.clusterId(), node.roster()).encode())
                             .filter(roster -> roster.size() <= Network.NOTE_BYTES_MAX);
         }
 

@@ -57,6 +57,7 @@ import io.jangada.wal.WalRecovery;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,7 @@ public final class RaftNode<R> {
     private final Forwarded forwarded;
     private final KnownVersions versions;
     private final SessionClock sessionClock;
+    private final Exporter exporter;
     /** Whether an exception of the state machine is always that of a batch's first command. */
     private final boolean appliesOneByOne;
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -179,6 +181,7 @@ public final class RaftNode<R> {
                         && introductions.isWhole(votingGroup, peer),
                 this::changeMembership,
                 this::transferLeadership, stopped::get);
+        exporter = new Exporter(parts, this, machine);
         peers.start(applied.confState());
         snapshots.countFrom(applied.index());
         snapshots.attach(log);
@@ -329,6 +332,23 @@ public final class RaftNode<R> {
         CompletableFuture<?> unusedEnd = ended.thenRun(() -> future.complete(
                 new TransferResult.Refused(DropReason.STOPPED, 0)));
         return future;
+    }
+
+    /**
+     * Writes all that this member has of the group to a file, from which {@link RaftHost#startFrom} begins a new group. Use it for backups,
+     * and on a survivor after the loss of a majority: it needs no leader and no other member. The group goes on meanwhile, unchanged.
+     *
+     * <p>The file has the state and all later entries of the log, even those that this member does not know to be committed. So it has each
+     * acknowledged write that this member has stored. It may also have writes whose outcome was unknown, but no refused ones.
+     *
+     * @param file on the host's {@linkplain RaftHostBuilder#disk disk}. It appears, or is replaced, once it is complete and durable. Do not
+     *     export to one file twice at the same time
+     * @return completed by a background thread, however long the writing takes. It fails with an {@link IOException} if the file cannot be
+     *     written, and with an {@link IllegalStateException} if the group stops, or this member was removed or has no state yet
+     */
+    public CompletableFuture<GroupExport> export(Path file) {
+        return exporter.export(new ExportFile(parts.host().disk(), requireNonNull(file, "file")),
+                ended);
     }
 
     /** The current status of this member in the group. This call is cheap. */

@@ -16,6 +16,8 @@ import java.util.List;
  * <p>One thread at a time calls it. The thread that starts the group calls {@link #recover},
  * {@link #initialize} and the first {@link #restore}; the apply loop makes all later calls. If
  * other threads read the state, the state machine must synchronize these reads itself.
+ * {@link RaftHost#startFrom} first recovers, restores, applies and takes a snapshot on the starting
+ * thread, and then starts the group as usual.
  *
  * <p>A state machine has two ways to keep its state. <i>In memory only:</i> {@link #recover}
  * returns {@link AppliedState#NONE}, and the host restores the newest snapshot file and replays the
@@ -32,7 +34,7 @@ public interface StateMachine<R> {
 
     /**
      * Whether the state machine keeps its state in its own storage. The thread that starts the
-     * group calls this once, before all other methods.
+     * group calls this before all other methods.
      */
     boolean isPersistent();
 

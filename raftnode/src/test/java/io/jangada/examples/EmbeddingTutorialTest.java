@@ -9,6 +9,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.MemoryState;
@@ -298,6 +299,59 @@ class EmbeddingTutorialTest {
         assertThat(plain).isInstanceOfSatisfying(ProposalResult.Applied.class,
                 applied -> assertThat(applied.result())
                         .isEqualTo(new SessionAnswer.Answered<>(6)));
+    }
+
+    @Test
+    void aSurvivorBeginsANewGroupThatOldMembersCannotDisturb() throws Exception {
+        GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, openThree()).build();
+        List<RaftNode<Integer>> nodes = new ArrayList<>();
+        for (RaftHost host : hosts) {
+            nodes.add(host.start(group, new MemoryStateMachine<>(new Stock())));
+        }
+        RaftNode<Integer> survivor = nodes.get(0);
+        assertThat(tell(survivor.propose(Bytes.utf8("apples 5")).join())).isEqualTo("now 5");
+        hosts.get(1).close();
+        hosts.get(2).close();
+
+        Path file = directory.resolve("stock.export");
+        GroupExport export = survivor.export(file).join();
+        hosts.get(0).close();
+
+        RaftHost first = RaftHost.builder(8, 1, directory.resolve("new1"))
+                .listen(List.of(new HostPort("127.0.0.1", 0)))
+                .open();
+        Member alone = new Member(1, first.boundAddresses());
+        RaftNode<Integer> node = first.startFrom(file,
+                GroupConfig.builder(1, GroupStart.NEW, List.of(alone)).build(),
+                new MemoryStateMachine<>(new Stock()));
+        hosts.add(first);
+        assertThat(node.status().applied()).isGreaterThan(export.last().index());
+        assertThat(tell(node.propose(Bytes.utf8("apples 1")).join())).isEqualTo("now 6");
+
+        RaftHost second = RaftHost.builder(8, 2, directory.resolve("new2"))
+                .listen(List.of(new HostPort("127.0.0.1", 0))).open();
+        hosts.add(second);
+        Member added = new Member(2, second.boundAddresses());
+        RaftNode<Integer> joined = second.start(
+                GroupConfig.builder(1, GroupStart.JOIN, List.of(alone, added)).build(),
+                new MemoryStateMachine<>(new Stock()));
+        assertThat(node.membership().addVoter(added, Duration.ofSeconds(30)).join())
+                .isInstanceOf(ChangeResult.Done.class);
+        oldMembersReturnAndWrite(alone);
+        assertThat(tell(joined.propose(Bytes.utf8("apples 1")).join())).isEqualTo("now 7");
+        assertThat(node.status().confState().voters()).containsExactly(1L, 2L);
+    }
+
+    /** The two are a majority of the old group, and take {@code first} for its third member. */
+    private void oldMembersReturnAndWrite(Member first) throws IOException {
+        RaftHost second = open(2);
+        RaftHost third = open(3);
+        GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, List.of(first,
+                new Member(2, second.boundAddresses()), new Member(3, third.boundAddresses())))
+                .build();
+        second.start(group, new MemoryStateMachine<>(new Stock()));
+        RaftNode<Integer> old = third.start(group, new MemoryStateMachine<>(new Stock()));
+        assertThat(tell(old.propose(Bytes.utf8("pears 100")).join())).isEqualTo("now 100");
     }
 
     @Test

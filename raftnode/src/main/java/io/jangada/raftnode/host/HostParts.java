@@ -8,15 +8,18 @@ import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.disk.Disk;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * The objects that all groups of a host share. Immutable.
  *
+ * @param clusterId the cluster's ID
  * @param memberId this member's ID
  * @param nodeLoop the loop that owns the cores
  * @param applyLoop the loop that owns the state machines
+ * @param disk has all files
  * @param writer writes the log
  * @param snapshots the snapshot files
  * @param network the network to the peers
@@ -30,7 +33,8 @@ import java.util.random.RandomGenerator;
  * @param logBytesMax the greatest size of each group's log in memory, depending on the heap;
  *     any thread
  */
-public record HostParts(long memberId, EventLoop nodeLoop, EventLoop applyLoop, WalWriter writer,
+public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, EventLoop applyLoop,
+        Disk disk, WalWriter writer,
         SnapshotStore snapshots, Network network, HostPeers peers, EventLoops loops,
         FileWork fileWork, Instruments instruments, RandomGenerator random, Losses losses,
         SlabPool slabs,

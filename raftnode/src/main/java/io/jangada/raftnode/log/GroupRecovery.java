@@ -19,7 +19,6 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.Losses;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
@@ -30,6 +29,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Recovers a group from the disk, or begins a new one.
@@ -75,7 +75,7 @@ public final class GroupRecovery {
     private final StateMachine<?> machine;
     private final SnapshotStore snapshots;
     private final LogWriter marks;
-    private final Losses losses;
+    private final LongConsumer lost;
     private final SlabPool slabs;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
@@ -83,12 +83,24 @@ public final class GroupRecovery {
 
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
             LogWriter marks) {
+        this(config, machine, host.snapshots(), marks, host.losses()::add, host.slabs());
+    }
+
+    private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
+            LogWriter marks, LongConsumer lost, SlabPool slabs) {
         this.config = config;
         this.machine = machine;
-        this.snapshots = host.snapshots();
+        this.snapshots = snapshots;
         this.marks = marks;
-        this.losses = host.losses();
-        this.slabs = host.slabs();
+        this.lost = lost;
+        this.slabs = slabs;
+    }
+
+    /** Like {@link #recover}, for a group that will not run: this writes nothing to the log. */
+    public static Recovered read(GroupConfig config, StateMachine<?> machine,
+            SnapshotStore snapshots, Optional<WalRecovery.Group> found) throws IOException {
+        return new GroupRecovery(config, machine, snapshots, (resets, mark, hardState) -> {},
+                group -> {}, new SlabPool(0)).recover(found, () -> Snapshot.EMPTY);
     }
 
     /**
@@ -192,7 +204,7 @@ public final class GroupRecovery {
                     + "this one: restore all of its directories from one backup");
         }
         LOGGER.log(Level.ERROR, flaw + ". The other members repair this one");
-        losses.add(config.group());
+        lost.accept(config.group());
         if (held.index() > 0) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else {

@@ -62,7 +62,7 @@ class PartialSnapshotTest {
         MemberFile member = new MemberFile(SlotFile.open(disk, Path.of("/member/wal/member"),
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
                 failure -> {});
-        partial = new PartialSnapshot(new HostParts(1, loop, loop,
+        partial = new PartialSnapshot(new HostParts(7, 1, loop, loop, disk,
                 new WalWriter(wal, loop, instruments), store, network,
                 new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
                 new FileWork(loops.background()), instruments,

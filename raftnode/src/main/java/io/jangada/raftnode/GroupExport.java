@@ -1,0 +1,14 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import io.jangada.raft.model.EntryId;
+
+/**
+ * What an {@linkplain RaftNode#export export} has. Immutable.
+ *
+ * @param last the last entry. Of several survivors, choose the one with the greatest, in the order of {@link EntryId}: first the term, then
+ *     the index. That member has every acknowledged write that any of them has (Raft thesis 3.6.1)
+ * @param uncommittedCount the number of commands and changes of membership that the member did not know to be committed. The export has
+ *     them all, since any of them may have been acknowledged
+ */
+public record GroupExport(EntryId last, long uncommittedCount) {}

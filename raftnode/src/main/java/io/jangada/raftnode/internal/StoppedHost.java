@@ -1,0 +1,52 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.internal;
+
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.WalRecovery;
+import io.jangada.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The files of a host that does not run. Immutable.
+ *
+ * @param walDirectory only read; the caller keeps the host from starting
+ * @param snapshotDirectory opened as at a start, which deletes incomplete files and renames damaged ones
+ */
+public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
+        Path snapshotDirectory) {
+
+    /**
+     * Recovers {@code machine} as a start would, and then applies the rest of the group's log, {@linkplain LogTail committed or not}. Works
+     * on the caller's thread. Afterwards the machine's state must never run in the old group again, which may replace those entries.
+     *
+     * @return its last entry has index 0 if the member has nothing of the group
+     * @throws IOException if the disk fails, the log is damaged, or state and log do not fit together
+     */
+    public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
+        GroupConfig config = GroupConfig.builder(group, GroupStart.JOIN,
+                List.of(new Member(identity.memberId(), List.of()))).build();
+        Optional<WalRecovery.Group> found = Wal
+                .read(disk, walDirectory, WalConfig.DEFAULT, identity).stream()
+                .filter(one -> one.group() == group).findAny();
+        GroupRecovery.Recovered recovered;
+        try (SnapshotStore snapshots = SnapshotStore.open(disk, snapshotDirectory, identity, 1)) {
+            recovered = GroupRecovery.read(config, machine, snapshots, found);
+        }
+        LogTail tail = new LogTail(recovered.applied(),
+                LogTail.entriesAfter(recovered.storage(), recovered.applied().index()));
+        tail.applyTo(machine, config);
+        return tail.summary(recovered.storage().initialState().hardState().commit());
+    }
+}
