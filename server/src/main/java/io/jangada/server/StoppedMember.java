@@ -5,61 +5,105 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
-import io.jangada.network.LoopbackHub;
-import io.jangada.raft.model.ConfState;
-import io.jangada.raftnode.Consistency;
-import io.jangada.raftnode.DamagedLog;
-import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.Member;
-import io.jangada.raftnode.RaftHost;
-import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.ReadResult;
+import io.jangada.mvcc.rocksdb.RoomListener;
+import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.DirectoryLock;
+import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 
 /**
- * Operations on a member that does not run. Its state can be saved after the cluster has lost its majority, when no client can log in.
+ * Operations on a member that does not run. Its state can be saved after the cluster has lost its majority, when no client can log in. For
+ * a command's thread, which it blocks.
  *
- * <p>The state on the disk is older than the log. To apply the rest, {@link #save} starts the group without a network to the other members,
- * and applies the entries that this member knows to be committed. The member votes for nobody and acknowledges nothing meanwhile, and can
- * be started again afterwards. For a command's thread, which it blocks.
+ * <p>The state on the disk is older than the log. {@link #export} applies the rest of the log, also the entries that this member does not
+ * know to be committed, because clients may have seen them acknowledged. It does so on a {@link MemberCopy}. The member's own files do not
+ * change, so it can still return to its cluster, which may replace those entries.
  */
 public final class StoppedMember {
-    private static final Duration APPLYING_MAX = Duration.ofMinutes(10);
-
     private StoppedMember() {}
 
     /**
-     * Writes a snapshot file.
+     * The end of a member's log. Of several survivors, the one with the highest term, and then the highest index, has every acknowledged
+     * write that any of them has (Raft thesis 3.6.1).
+     *
+     * @param term of the last entry
+     * @param index of the last entry
+     * @param uncommittedCount the number of writes and changes of members that the member did not know to be committed
+     */
+    public record LogEnd(long term, long index, long uncommittedCount) {}
+
+    /** Like {@link #export}, without its result. */
+    public static void save(ServerConfig config, Path file) throws StartException {
+        LogEnd unused = export(config, file);
+    }
+
+    /**
+     * Writes a snapshot file with the member's state and its whole log.
      *
      * @param config of the member; only its directories are used
-     * @param file an empty file
+     * @param file an empty file. Its directory also takes the temporary files
      * @throws StartException if there is no member, it runs, its data is damaged or was about to be rebuilt from the other members, or the
      *     file cannot be written
      */
-    public static void save(ServerConfig config, Path file) throws StartException {
+    public static LogEnd export(ServerConfig config, Path file) throws StartException {
         Path directory = member(config);
         if (!Files.isDirectory(config.walDir())) {
             throw new StartException("there is no write-ahead log in " + config.walDir()
                     + ": --wal-dir says where it is");
         }
-        try (DataDirectory data = DataDirectory.open(config.dataDir(),
-                () -> DataDirectory.Identity.of(config))) {
+        DirectoryLock lock = lock(directory, config);
+        try (lock) {
             if (Quarantine.isWanted(directory)) {
                 throw new StartException("the state in " + config.dataDir()
                         + " is not reliable: the member was about to rebuild it from the others");
             }
-            save(data.identity(), directory, config.walDir(), file);
+            try (MemberCopy copy = MemberCopy.of(directory, file.toAbsolutePath());
+                    DataDirectory data = DataDirectory.open(copy.dataDir(),
+                            () -> DataDirectory.Identity.of(config))) {
+                return export(data.identity(), copy.member(), config.walDir(), file);
+            }
         } catch (IOException | RuntimeException | LinkageError failed) {
             throw StartException.because(failed);
+        }
+    }
+
+    private static DirectoryLock lock(Path directory, ServerConfig config) throws StartException {
+        try {
+            return DataDirectory.lock(directory, config.dataDir());
+        } catch (IOException failed) {
+            throw StartException.because(failed);
+        }
+    }
+
+    private static LogEnd export(DataDirectory.Identity identity, Path copy, Path walDirectory,
+            Path file) throws StartException, IOException {
+        RoomListener noWaiting = full -> {
+            if (full) {
+                throw new IllegalStateException("no room for temporary files beside " + file);
+            }
+        };
+        try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
+                RocksLimits.DEFAULT, ignored -> {}, noWaiting, Applier::check))) {
+            GroupExport log = new StoppedHost(new FileDisk(),
+                    new WalIdentity(identity.clusterId(), identity.memberId()), walDirectory,
+                    copy.resolve("snap")).applyWholeLog(EtcdServer.GROUP,
+                            new Applier(store, EtcdServer.members(identity),
+                                    new ApplyObserver() {}));
+            try (ReadView view = store.view()) {
+                if (Applier.applied(view).index() == 0) {
+                    throw new StartException("the member has no state yet");
+                }
+                SnapshotFile.write(view, file);
+            }
+            return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount());
         }
     }
 
@@ -98,46 +142,6 @@ public final class StoppedMember {
             return config.dataDir().resolve("member");
         } catch (IOException unreadable) {
             throw StartException.because(unreadable);
-        }
-    }
-
-    private static void save(DataDirectory.Identity identity, Path directory, Path walDirectory,
-            Path file) throws StartException, IOException {
-        long self = identity.memberId();
-        try (MvccStore store = MvccStore
-                .open(RocksBackend.open(directory.resolve("db"), RocksLimits.DEFAULT,
-                        ignored -> {}, ignored -> {}, Applier::check));
-                RaftHost host = RaftHost.builder(identity.clusterId(), self, directory)
-                        .network(new LoopbackHub().join(self, Runnable::run))
-                        .walDirectory(walDirectory).version(Applier.VERSION)
-                        .damagedLog(DamagedLog.REFUSE).open()) {
-            apply(host.start(GroupConfig
-                    .builder(EtcdServer.GROUP, GroupStart.JOIN,
-                            List.of(new Member(self, List.of())))
-                    .proposalTimeout(APPLYING_MAX).build(),
-                    new Applier(store, EtcdServer.members(identity), new ApplyObserver() {})));
-            try (ReadView view = store.view()) {
-                if (Applier.applied(view).index() == 0) {
-                    throw new StartException("the member has no state yet");
-                }
-                SnapshotFile.write(view, file);
-            }
-        }
-    }
-
-    /* If this member is the only voter, all entries of its log count as committed, even if it did not know that. */
-    private static void apply(RaftNode<?> node) throws StartException {
-        apply(node, node.status().commit());
-        ConfState members = node.status().confState();
-        if (!members.isJoint() && members.voters().equals(List.of(node.status().memberId()))) {
-            apply(node, node.status().last().index());
-        }
-    }
-
-    private static void apply(RaftNode<?> node, long index) throws StartException {
-        if (node.read(Consistency.atLeast(index)).join() instanceof ReadResult.Refused refused) {
-            throw new StartException("the log was not applied up to index " + index + ": "
-                    + refused.reason());
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
@@ -13,9 +14,24 @@ import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.Table;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.Command;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.WalRecovery;
+import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +67,59 @@ class StoppedMemberTest {
         deleteState(data);
 
         assertThat(restored(save(data), FIRST)).isEqualTo(FIRST);
+    }
+
+    /** The leader may have acknowledged the write. The change that removes this member comes first, and must not stop the rest. */
+    @Test
+    void backupHasTheUncommittedWritesAndTheDirectoryStaysAsItIs() throws Exception {
+        Path data;
+        try (ThreeMembers members = new ThreeMembers(folder)) {
+            members.startAll(CorruptionConfig.DEFAULT);
+            members.put(2, FIRST, FIRST);
+            data = members.directory(2);
+        }
+        EntryId last = appendUncommitted(data);
+        Files.delete(data.resolve("member/identity.copy"));
+        Map<Path, ByteString> before = files(data);
+        Path file = Files.createFile(Files.createDirectory(folder.resolve("to")).resolve("file"));
+
+        StoppedMember.LogEnd log = StoppedMember.export(ServerConfig.builder("any", data).build(),
+                file);
+
+        assertThat(log).isEqualTo(new StoppedMember.LogEnd(last.term(), last.index(), 2));
+        assertThat(files(data).equals(before)).as("the directory is unchanged").isTrue();
+        assertThat(folder.resolve("to").toFile().list()).containsExactly("file");
+        assertThat(restored(file, LAST)).isEqualTo(LAST);
+    }
+
+    /** Appends the removal of the member, an empty entry and a put, and returns the put. The entries before are committed. */
+    private static EntryId appendUncommitted(Path data) throws Exception {
+        WalIdentity identity;
+        try (DataDirectory directory = DataDirectory.open(data, () -> {
+            throw new AssertionError("no member in " + data);
+        })) {
+            identity = new WalIdentity(directory.identity().clusterId(),
+                    directory.identity().memberId());
+        }
+        WalRecovery found = Wal.open(new FileDisk(), data.resolve("member/wal"), WalConfig.DEFAULT,
+                identity);
+        try (Wal wal = found.wal()) {
+            WalRecovery.Group group = found.group(EtcdServer.GROUP).orElseThrow();
+            long term = group.hardState().term() + 1;
+            long index = group.lastIndex();
+            ConfChange removal = new ConfChange.V1(0,
+                    new ConfChangeSingle(ConfChangeType.REMOVE_NODE, identity.memberId()),
+                    Bytes.EMPTY);
+            Command put = new Command(term, index + 3, Bytes.wrap(InternalRaftRequest.newBuilder()
+                    .setPut(PutRequest.newBuilder().setKey(LAST).setValue(LAST)).build()
+                    .toByteArray()));
+            wal.append(EtcdServer.GROUP, new HardState(term, 0, index), List.of(
+                    new Entry(term, index + 1, EntryType.CONF_CHANGE,
+                            ConfChangeCodec.encode(removal)),
+                    new Entry(term, index + 2, EntryType.NORMAL, Bytes.EMPTY), put.entry()));
+            wal.force();
+            return put.id();
+        }
     }
 
     @Test
@@ -123,8 +192,8 @@ class StoppedMemberTest {
 
     private static Map<Path, ByteString> files(Path directory) throws IOException {
         Map<Path, ByteString> found = new TreeMap<>();
-        try (Stream<Path> all = Files.list(directory)) {
-            for (Path file : all.toList()) {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
                 found.put(file, ByteString.copyFrom(Files.readAllBytes(file)));
             }
         }

@@ -21,7 +21,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,15 +34,15 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save the state in the data directory of a stopped member; this needs no cluster.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save the state of a stopped member, with all writes in its log. This needs no cluster, and does not change the directory.")
     private String dataDir = "";
 
     @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Where its write-ahead log is, if not in the data directory.")
     private String walDir = "";
 
     /** Writes a snapshot into an empty file. */
-    private interface Filling<E extends Exception> {
-        void fill(Path part) throws IOException, E;
+    private interface Filling<T, E extends Exception> {
+        T fill(Path part) throws IOException, E;
     }
 
     @Override
@@ -52,17 +51,20 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         try {
             if (!dataDir.isEmpty()) {
                 ServerConfig config = stopped();
-                save(file, part -> StoppedMember.save(config, part));
+                StoppedMember.LogEnd log = save(file, part -> StoppedMember.export(config, part));
                 System.out.println("Snapshot saved at " + file);
+                System.out.println("The log ends at term " + log.term() + ", index " + log.index());
+                System.out.println("Writes kept that the member did not know to be committed: "
+                        + log.uncommittedCount());
                 return 0;
             }
             return client.run((etcd, printer) -> {
-                var version = new AtomicReference<>("");
-                save(file, part -> version.set(save(MaintenanceGrpc.newBlockingStub(etcd.channel())
-                        .snapshot(SnapshotRequest.getDefaultInstance()), part)));
+                String version = save(file,
+                        part -> save(MaintenanceGrpc.newBlockingStub(etcd.channel())
+                                .snapshot(SnapshotRequest.getDefaultInstance()), part));
                 printer.say("Snapshot saved at " + file);
-                if (!version.get().isEmpty()) {
-                    printer.say("Server version " + version.get());
+                if (!version.isEmpty()) {
+                    printer.say("Server version " + version);
                 }
             });
         } catch (FileSystemException failed) {
@@ -81,19 +83,20 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         return builder.build();
     }
 
-    private static <E extends Exception> void save(Path file, Filling<E> filling)
+    private static <T, E extends Exception> T save(Path file, Filling<T, E> filling)
             throws IOException, E {
         Path target = file.toAbsolutePath();
         /* Only the owner may read the file, because it contains the hashes of passwords. */
         Path part = Files.createTempFile(target.resolveSibling(""), target.getFileName() + "-",
                 ".part");
         try {
-            filling.fill(part);
+            T filled = filling.fill(part);
             try (SnapshotFile saved = SnapshotFile.open(part)) {
                 saved.checkDigest();
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
+            return filled;
         } finally {
             Files.deleteIfExists(part);
         }
