@@ -32,6 +32,7 @@ public final class HashKvCommand implements Callable<Integer> {
         if (paths.size() != 1) {
             throw CommandFailure.error("accepts 1 arg(s), received " + paths.size());
         }
+        SnapshotPath.checkIsNoDirectory(paths.getFirst());
         Printer printer = new Printer(Format.named(files.format()), false, System.out);
         printer.print(new FileHashAnswer(SnapshotHash.of(paths.getFirst(),
                 Path.of(System.getProperty("java.io.tmpdir")), revision)));

@@ -2,6 +2,7 @@
 package io.jangada.cli.command;
 
 import io.jangada.cli.print.CommandFailure;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -23,5 +24,45 @@ final class SnapshotPath {
                     .badArguments("snapshot " + command + " requires exactly one argument");
         }
         return paths.getFirst();
+    }
+
+    /**
+     * The file, for a command that reads it.
+     *
+     * @throws CommandFailure as {@link #required} and {@link #checkIsNoDirectory} do
+     */
+    Path toRead(String command) {
+        Path file = required(command);
+        checkIsNoDirectory(file);
+        return file;
+    }
+
+    /**
+     * Refuses a data directory or a part of one, and says how to get a snapshot of it. Scripts for etcd name {@code member/snap/db}, which
+     * Jangada does not have.
+     */
+    static void checkIsNoDirectory(Path path) {
+        if (Files.exists(path) && !Files.isDirectory(path)) {
+            return;
+        }
+        Path absolute = path.toAbsolutePath().normalize();
+        for (Path dataDir = absolute; dataDir != null; dataDir = dataDir.getParent()) {
+            Path member = dataDir.resolve("member");
+            if (!absolute.equals(dataDir) && !absolute.startsWith(member)) {
+                continue;
+            }
+            Path ofEtcd = member.resolve("snap").resolve("db");
+            if (Files.isRegularFile(ofEtcd)) {
+                throw CommandFailure.error(path + " is no snapshot file. The database of this etcd"
+                        + " member is " + ofEtcd + "; restore needs --skip-hash-check for it");
+            }
+            if (Files.isDirectory(member.resolve("db"))) {
+                throw CommandFailure.error(path + " is no snapshot file. Stop the member, and make"
+                        + " one: jangada snapshot save --data-dir " + dataDir + " FILE");
+            }
+        }
+        if (Files.isDirectory(path)) {
+            throw CommandFailure.error(path + " is a directory, not a snapshot file");
+        }
     }
 }

@@ -56,7 +56,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws ConfigException, StartException, IOException {
-        Path file = path.required("restore");
+        Path file = path.toRead("restore");
         RevisionBump bump = bump();
         Path target = Path.of(dataDir.isEmpty() ? name + ".etcd" : dataDir);
         ServerConfig.Builder builder = ServerConfig.builder(name, target)

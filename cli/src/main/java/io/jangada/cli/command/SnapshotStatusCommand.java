@@ -21,7 +21,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (SnapshotFile snapshot = SnapshotFile.open(path.required("status"))) {
+        try (SnapshotFile snapshot = SnapshotFile.open(path.toRead("status"))) {
             new Printer(Format.named(files.format()), false, System.out)
                     .print(new SnapshotAnswer(snapshot.status()));
             return 0;

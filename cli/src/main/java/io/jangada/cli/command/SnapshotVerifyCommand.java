@@ -18,7 +18,7 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path file = path.required("verify");
+        Path file = path.toRead("verify");
         try (SnapshotFile snapshot = SnapshotFile.open(file)) {
             snapshot.checkDigest();
             SnapshotStatus status = snapshot.status();
