@@ -5,6 +5,7 @@ import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
 import io.jangada.network.NetworkListener;
 import io.jangada.network.tls.TlsFailure;
+import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -16,11 +17,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ final class Acceptor {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
     private static final int BACKLOG = 128;
     private static final long NO_GROUP = 0;
+    private static final int LOGGED_REFUSALS_MAX = 16;
 
     /** The network's information about peers. Event loops call it; it never waits for a lock. */
     interface Peers {
@@ -56,10 +59,12 @@ final class Acceptor {
     private final NetworkListener listener;
     private final Encryption encryption;
     private final Compression compression;
+    private final Doorkeeper doorkeeper;
     private final ConcurrentHashMap<Long, Connection> streams = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger snapshots = new AtomicInteger();
-    private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
+    /** The reasons of the latest refusals, the oldest first. Guarded by its own lock. */
+    private final SequencedSet<String> refusals = new LinkedHashSet<>();
 
     Acceptor(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
             Peers peers, NetworkListener listener, TcpOptions options) {
@@ -71,6 +76,7 @@ final class Acceptor {
         this.listener = listener;
         this.encryption = new Encryption(options);
         this.compression = options.compression();
+        this.doorkeeper = new Doorkeeper(options, runtime.blocking());
     }
 
     /** Binds all {@code addresses} or none. Returns them with their actual ports. Blocks. */
@@ -146,11 +152,22 @@ final class Acceptor {
     }
 
     private void refused(String remote, String reason) {
-        // If an unknown program connects again and again, this logs one line and not many.
-        if (!reason.equals(lastRefusal.getAndSet(reason))) {
+        if (isNews(reason)) {
             LOG.log(System.Logger.Level.WARNING,
                     () -> "rejected connection on peer endpoint remote-addr=" + remote
                             + " error=\"" + reason.replace('"', '\'') + "\"");
+        }
+    }
+
+    /* Refused peers connect again and again, in turns. Each reason gets one line, not many. */
+    private boolean isNews(String reason) {
+        synchronized (refusals) {
+            boolean isNew = !refusals.contains(reason);
+            refusals.addLast(reason);
+            if (refusals.size() > LOGGED_REFUSALS_MAX) {
+                refusals.removeFirst();
+            }
+            return isNew;
         }
     }
 
@@ -164,7 +181,7 @@ final class Acceptor {
             Connection current = connection;
             if (kind == FrameKind.QUESTION && current != null && !done) {
                 done = true;
-                answer(current, group);
+                answer(current, group, body.hasRemaining());
                 return;
             }
             if (kind != FrameKind.HELLO || current == null || done) {
@@ -172,21 +189,12 @@ final class Acceptor {
             }
             done = true;
             try {
-                Hello hello = Hello.decode(body);
+                Hello hello = Hello.decode(body, doorkeeper.newestProtocol());
                 check(hello);
-                if (peers.isRemoved(hello.from())) {
-                    String reason = "member " + Long.toHexString(hello.from())
-                            + " was removed from the cluster";
-                    refused(current.remote(), reason);
-                    current.sendAndClose(FrameKind.REMOVED, ByteBuffer.allocate(0), reason);
-                    return;
-                }
-                welcome(current, hello);
+                doorkeeper.decide(current, hello.from(), hello.offer().credential(),
+                        verdict -> decided(current, hello, verdict));
             } catch (ProtocolException e) {
-                String reason = String.valueOf(e.getMessage());
-                refused(current.remote(), reason);
-                current.sendAndClose(FrameKind.REFUSAL, StandardCharsets.UTF_8.encode(reason),
-                        reason);
+                refuse(current, FrameKind.REFUSAL, String.valueOf(e.getMessage()));
             }
         }
 
@@ -216,7 +224,11 @@ final class Acceptor {
                 || reason.contains("Connection reset");
     }
 
-    private void answer(Connection connection, long group) {
+    private void answer(Connection connection, long group, boolean withCredential) {
+        Bytes credential = doorkeeper.credential();
+        if (withCredential && !credential.isEmpty()) {
+            connection.send(FrameKind.CREDENTIAL, NO_GROUP, credential.asByteBuffer());
+        }
         listener.roster(group).ifPresentOrElse(
                 roster -> connection.sendAndClose(FrameKind.ANSWER, roster.asByteBuffer(),
                         "answered"),
@@ -241,6 +253,37 @@ final class Acceptor {
         }
     }
 
+    /* The admission comes before the list of removed members: that list says nothing about a peer that it refuses. */
+    private void decided(Connection connection, Hello hello, Admission.Verdict verdict) {
+        switch (verdict) {
+            case Admission.Refused(String reason) -> refuse(connection, FrameKind.REFUSAL, reason);
+            case Admission.Removed(String reason) -> refuse(connection, FrameKind.REMOVED, reason);
+            case Admission.Admitted ignored -> admitted(connection, hello);
+        }
+    }
+
+    private void admitted(Connection connection, Hello hello) {
+        if (peers.isRemoved(hello.from())) {
+            String reason = "member " + Long.toHexString(hello.from())
+                    + " was removed from the cluster";
+            refused(connection.remote(), reason);
+            connection.sendAndClose(FrameKind.REMOVED, ByteBuffer.allocate(0), reason);
+            return;
+        }
+        try {
+            welcome(connection, hello);
+        } catch (ProtocolException e) {
+            refuse(connection, FrameKind.REFUSAL, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void refuse(Connection connection, FrameKind kind, String reason) {
+        refused(connection.remote(), reason);
+        ByteBuffer text = StandardCharsets.UTF_8.encode(reason);
+        connection.sendAndClose(kind, text.limit(
+                Math.min(text.limit(), Connection.HANDSHAKE_BYTES_MAX - Frame.HEAD_BYTES)), reason);
+    }
+
     private void welcome(Connection connection, Hello hello) throws ProtocolException {
         Conversation next = switch (hello.stream()) {
             case MESSAGES -> messages(connection, hello.from());
@@ -249,9 +292,11 @@ final class Acceptor {
         Compression agreed = compression.and(hello.compression());
         connection.agree(agreed);
         connection.become(next, limits.frameBytesMax());
-        connection.send(FrameKind.WELCOME, NO_GROUP,
-                ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(identity.memberId())
-                        .putInt(agreed.bit()).flip());
+        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(identity.memberId()).putInt(agreed.bit()).flip();
+        connection.send(FrameKind.WELCOME, NO_GROUP, hello.hasCredential()
+                ? Hello.withCredential(body, doorkeeper.credential())
+                : body);
     }
 
     private Conversation messages(Connection connection, long from) {

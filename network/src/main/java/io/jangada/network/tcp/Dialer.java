@@ -2,6 +2,7 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
+import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -63,6 +64,7 @@ final class Dialer {
     private final ChannelGroup channels;
     private final Encryption encryption;
     private final Compression compression;
+    private final Doorkeeper doorkeeper;
 
     Dialer(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
             TcpOptions options, Names names) {
@@ -74,6 +76,7 @@ final class Dialer {
         this.channels = channels;
         this.encryption = new Encryption(options);
         this.compression = options.compression();
+        this.doorkeeper = new Doorkeeper(options, runtime.blocking());
     }
 
     /**
@@ -82,9 +85,8 @@ final class Dialer {
      */
     Dialing dial(long peer, HostPort address, StreamKind stream, EventLoop loop,
             Attempt attempt) {
-        var dialing = new Dialing(
-                new Hello(identity.clusterId(), identity.memberId(), peer, stream, compression),
-                address, loop, attempt);
+        var dialing = new Dialing(new Hello(identity.clusterId(), identity.memberId(), peer, stream,
+                compression, doorkeeper.offer()), address, loop, attempt);
         Optional<SocketAddress> known = Names.known(address, sockets);
         if (known.isPresent()) {
             dialing.begin(List.of(known.get()));
@@ -210,6 +212,7 @@ final class Dialer {
         private final Dialing dialing;
         private final String remote;
         private @Nullable Connection connection;
+        private boolean isWelcomed;
         private boolean closed;
 
         Opening(Dialing dialing, String remote) {
@@ -240,18 +243,33 @@ final class Dialer {
             if (kind == FrameKind.REMOVED && !dialing.done) {
                 dialing.open.clear();
                 dialing.attempt.removed();
-                throw new ProtocolException("refused: this member was removed from the cluster");
+                throw new ProtocolException("refused: this member was removed from the cluster"
+                        + (body.hasRemaining() ? ": " + StandardCharsets.UTF_8.decode(body) : ""));
             }
             Connection current = connection;
-            if (kind != FrameKind.WELCOME || body.remaining() != 12 || current == null) {
+            if (kind != FrameKind.WELCOME || body.remaining() < 12 || current == null
+                    || isWelcomed) {
                 throw new ProtocolException("a frame of kind " + kind + " in the handshake");
             }
             if (body.getLong() != dialing.hello.to()) {
                 throw new ProtocolException("another member answers there");
             }
-            dialing.done = true;
+            isWelcomed = true;
             current.agree(compression.and(Compression.of(body.getInt())));
-            current.become(dialing.attempt.established(current), limits.frameBytesMax());
+            Bytes shown = body.hasRemaining() ? Hello.credential(body) : Bytes.EMPTY;
+            doorkeeper.decide(current, dialing.hello.to(), shown,
+                    verdict -> decided(current, verdict));
+        }
+
+        private void decided(Connection current, Admission.Verdict verdict) {
+            switch (verdict) {
+                case Admission.Admitted ignored -> {
+                    dialing.done = true;
+                    current.become(dialing.attempt.established(current), limits.frameBytesMax());
+                }
+                case Admission.Refused(String reason) -> current.close(reason);
+                case Admission.Removed(String reason) -> current.close(reason);
+            }
         }
 
         @Override

@@ -5,7 +5,10 @@ package io.jangada.network.tcp;
 enum FrameKind {
     /** The first frame of a connection. Body: {@link Hello}. */
     HELLO(1),
-    /** Accepts the connection. Body: the ID of the accepting member, and the agreed compression. */
+    /**
+     * Accepts the connection. Body: the ID of the accepting member, the agreed compression, and
+     * its credential if both speak {@link Hello#CREDENTIALS}.
+     */
     WELCOME(2),
     /** Refuses and closes the connection. Body: the reason in UTF-8. */
     REFUSAL(3),
@@ -33,14 +36,22 @@ enum FrameKind {
     SNAPSHOT_RESULT(11),
     /** A note; in the opposite direction of a stream, the reply to one. Body: the note. */
     NOTE(12),
-    /** Asks for the members of the frame's group, in place of a HELLO. No body. */
+    /**
+     * Asks for the members of the frame's group, in place of a HELLO. Any body asks for the member's
+     * credential too.
+     */
     QUESTION(13),
     /** Answers a QUESTION; the connection then closes. Body: the member's answer. */
     ANSWER(14),
-    /** Refuses and closes the connection, because the connecting member was removed. No body. */
-    REMOVED(15);
+    /**
+     * Refuses and closes the connection, because the connecting member was removed. Body: none, or
+     * the reason in UTF-8.
+     */
+    REMOVED(15),
+    /** Precedes an ANSWER, if the QUESTION asked for it and the member has one. Body: its credential. */
+    CREDENTIAL(16);
 
-    private static final FrameKind[] BY_CODE = new FrameKind[16];
+    private static final FrameKind[] BY_CODE = new FrameKind[17];
 
     static {
         for (FrameKind kind : values()) {

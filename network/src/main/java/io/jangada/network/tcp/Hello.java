@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
+import io.jangada.raft.model.Bytes;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,13 +14,23 @@ import java.nio.ByteBuffer;
  * @param to the ID of the member that it wants to reach
  * @param stream the purpose of the connection
  * @param compression the compression that it wants to use
+ * @param offer the protocol versions that it speaks, and its credential
  */
-record Hello(long clusterId, long from, long to, StreamKind stream, Compression compression) {
+record Hello(long clusterId, long from, long to, StreamKind stream, Compression compression,
+        Offer offer) {
+
+    /** The first protocol version. */
+    static final int FIRST = 1;
+    /** In this version, HELLO and WELCOME end with a credential: see {@link Admission}. */
+    static final int CREDENTIALS = 2;
+
+    /** The protocol versions that a member speaks, and its credential; that is empty before {@link #CREDENTIALS}. */
+    record Offer(int oldest, int newest, Bytes credential) {
+        static final Offer PLAIN = new Offer(FIRST, FIRST, Bytes.EMPTY);
+    }
 
     /** "JNGD". */
     private static final int MAGIC = 0x4a4e4744;
-    /** The version of the protocol after the handshake. This program speaks only this one. */
-    private static final short PROTOCOL = 1;
     private static final int VERSIONS_BYTES = 4 + 2 + 2;
     private static final int BYTES = VERSIONS_BYTES + 1 + 8 + 8 + 8 + 4;
 
@@ -28,25 +39,62 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
         this(clusterId, from, to, stream, Compression.NONE);
     }
 
+    /** Without a credential. */
+    Hello(long clusterId, long from, long to, StreamKind stream, Compression compression) {
+        this(clusterId, from, to, stream, compression, Offer.PLAIN);
+    }
+
+    /** Whether the handshake has credentials. */
+    boolean hasCredential() {
+        return offer.newest() >= CREDENTIALS;
+    }
+
     ByteBuffer encoded() {
         byte kind = switch (stream) {
             case MESSAGES -> 1;
             case SNAPSHOT -> 2;
         };
-        return ByteBuffer.allocate(BYTES).putInt(MAGIC).putShort(PROTOCOL).putShort(PROTOCOL)
-                .put(kind).putLong(clusterId).putLong(from).putLong(to).putInt(compression.bit())
-                .flip();
+        ByteBuffer head = ByteBuffer.allocate(BYTES).putInt(MAGIC).putShort((short) offer.oldest())
+                .putShort((short) offer.newest()).put(kind).putLong(clusterId).putLong(from)
+                .putLong(to).putInt(compression.bit()).flip();
+        return hasCredential() ? withCredential(head, offer.credential()) : head;
     }
 
-    static Hello decode(ByteBuffer body) throws ProtocolException {
+    /** The remaining bytes of {@code head}, followed by the size of {@code credential} and its bytes. */
+    static ByteBuffer withCredential(ByteBuffer head, Bytes credential) {
+        if (credential.size() > Admission.CREDENTIAL_BYTES_MAX) {
+            throw new IllegalArgumentException("a credential of " + credential.size()
+                    + " bytes, above " + Admission.CREDENTIAL_BYTES_MAX);
+        }
+        ByteBuffer all = ByteBuffer.allocate(head.remaining() + Short.BYTES + credential.size())
+                .put(head).putShort((short) credential.size());
+        credential.copyTo(all);
+        return all.flip();
+    }
+
+    /** Reads what {@link #withCredential} has added. */
+    static Bytes credential(ByteBuffer body) throws ProtocolException {
+        int size = body.remaining() < Short.BYTES ? -1 : body.getShort();
+        if (size < 0 || size > Math.min(body.remaining(), Admission.CREDENTIAL_BYTES_MAX)) {
+            throw new ProtocolException("a credential that is cut, or longer than "
+                    + Admission.CREDENTIAL_BYTES_MAX + " bytes");
+        }
+        Bytes credential = Bytes.copyOf(body.slice(body.position(), size));
+        body.position(body.position() + size);
+        return credential;
+    }
+
+    /** Decodes for a member that speaks the versions up to {@code spoken}. The offer ends at the newest common version. */
+    static Hello decode(ByteBuffer body, int spoken) throws ProtocolException {
         if (body.remaining() < VERSIONS_BYTES || body.getInt() != MAGIC) {
             throw new ProtocolException("not a peer of ours");
         }
         short oldest = body.getShort();
         short newest = body.getShort();
-        if (oldest > PROTOCOL || newest < PROTOCOL) {
+        if (oldest > spoken || newest < FIRST) {
             throw new ProtocolException("protocol versions " + oldest + " to " + newest
-                    + ", but this member speaks " + PROTOCOL);
+                    + ", but this member speaks " + (spoken == FIRST ? "" : FIRST + " to ")
+                    + spoken);
         }
         if (body.remaining() < BYTES - VERSIONS_BYTES) {
             throw new ProtocolException("an introduction of " + body.remaining() + " bytes");
@@ -57,7 +105,9 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
             case 2 -> StreamKind.SNAPSHOT;
             default -> throw new ProtocolException("stream of unknown kind " + kind);
         };
+        int common = Math.min(newest, spoken);
         return new Hello(body.getLong(), body.getLong(), body.getLong(), stream,
-                Compression.of(body.getInt()));
+                Compression.of(body.getInt()), new Offer(oldest, common,
+                        common >= CREDENTIALS ? credential(body) : Bytes.EMPTY));
     }
 }

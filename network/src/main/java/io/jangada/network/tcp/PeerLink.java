@@ -442,7 +442,7 @@ final class PeerLink {
                 case NOTE -> listener.note(id, Incoming.noted(body), PeerLink.this::note);
                 case HELLO, WELCOME, REFUSAL, PING, MESSAGE, SNAPSHOT_BEGIN, SNAPSHOT_PART,
                         SNAPSHOT_END, SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION,
-                        ANSWER, REMOVED ->
+                        ANSWER, REMOVED, CREDENTIAL ->
                     throw new ProtocolException(
                             "a frame of kind " + kind + " on the way back of a stream");
             }

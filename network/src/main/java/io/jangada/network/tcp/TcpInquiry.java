@@ -23,6 +23,14 @@ public final class TcpInquiry {
     private final TcpLimits limits;
     private final TcpRuntime runtime;
 
+    /**
+     * What a member has replied.
+     *
+     * @param answer as {@link #ask} returns it
+     * @param credential empty if the member has no {@link Admission}
+     */
+    public record Reply(Bytes answer, Bytes credential) {}
+
     /** Connects in the same way as a network with these arguments. */
     public TcpInquiry(TcpOptions options, TcpLimits limits, TcpRuntime runtime) {
         this.options = options;
@@ -37,7 +45,12 @@ public final class TcpInquiry {
      * answer, it fails with an {@link IOException} that has the reason.
      */
     public CompletableFuture<Bytes> ask(HostPort address, long group) {
-        CompletableFuture<Bytes> answer = CompletableFuture
+        return askWithCredential(address, group).thenApply(Reply::answer);
+    }
+
+    /** As {@link #ask}, and asks for the member's credential too. */
+    public CompletableFuture<Reply> askWithCredential(HostPort address, long group) {
+        CompletableFuture<Reply> answer = CompletableFuture
                 .failedFuture(new IOException("cannot look up " + address.host()));
         for (SocketAddress place : Names.SYSTEM.all(address,
                 SocketTypes.of(runtime.loops()))) {
@@ -46,8 +59,8 @@ public final class TcpInquiry {
         return answer;
     }
 
-    private CompletableFuture<Bytes> ask(SocketAddress place, HostPort address, long group) {
-        CompletableFuture<Bytes> future = new CompletableFuture<>();
+    private CompletableFuture<Reply> ask(SocketAddress place, HostPort address, long group) {
+        CompletableFuture<Reply> future = new CompletableFuture<>();
         Asking asking = new Asking(future);
         var connected = SocketTypes.of(runtime.loops()).connecting(place).group(runtime.loops())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.times().connectMillis())
@@ -72,7 +85,7 @@ public final class TcpInquiry {
 
     private void begin(Connection connection, HostPort address, long group) {
         new Encryption(options).dialed(connection, address, () -> connection
-                .send(FrameKind.QUESTION, group, ByteBuffer.allocate(0)));
+                .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
         var ignored = connection.loop().schedule(
                 () -> connection.close("no answer within " + millis + " ms"), millis,
@@ -80,16 +93,27 @@ public final class TcpInquiry {
     }
 
     /** Waits for the answer. */
-    private record Asking(CompletableFuture<Bytes> future) implements Conversation {
+    private static final class Asking implements Conversation {
+        private final CompletableFuture<Reply> future;
+        private Bytes credential = Bytes.EMPTY;
+
+        Asking(CompletableFuture<Reply> future) {
+            this.future = future;
+        }
+
         @Override
         public void frame(FrameKind kind, long group, ByteBuffer body) throws ProtocolException {
             if (kind == FrameKind.REFUSAL) {
                 throw new ProtocolException("refused: " + StandardCharsets.UTF_8.decode(body));
             }
+            if (kind == FrameKind.CREDENTIAL) {
+                credential = Bytes.copyOf(body);
+                return;
+            }
             if (kind != FrameKind.ANSWER) {
                 throw new ProtocolException("a frame of kind " + kind + " for an answer");
             }
-            future.complete(Bytes.copyOf(body));
+            future.complete(new Reply(Bytes.copyOf(body), credential));
         }
 
         @Override

@@ -38,8 +38,10 @@ import org.jspecify.annotations.Nullable;
  * peer sends on the other one. Each snapshot has its own connection.
  *
  * <p>Both ends introduce themselves within a time limit. A member refuses a connection from another
- * cluster, for another member, with another protocol version, or from a removed member, and both
- * ends learn the reason. If a peer is unreachable, this member tries again after growing pauses,
+ * cluster, for another member, with another protocol version, from a removed member, or from one
+ * that its {@link Admission} refuses, and both ends learn the reason.
+ *
+ * <p>If a peer is unreachable, this member tries again after growing pauses,
  * and at once when the peer connects. A connection without received data is closed. The peer's
  * event loop encodes messages, and sends all waiting ones together. If a peer does not read, its
  * queue fills up and then drops messages, without an effect on other peers.

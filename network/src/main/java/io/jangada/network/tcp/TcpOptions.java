@@ -5,15 +5,18 @@ import io.jangada.network.tls.TlsContexts;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The encryption and compression of a {@link TcpNetwork}. Immutable; start from {@link #PLAIN}. */
+/** The encryption, compression and admission of a {@link TcpNetwork}. Immutable; start from {@link #PLAIN}. */
 public final class TcpOptions {
     /** No encryption and no compression. */
-    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE);
+    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE, null);
 
     private final @Nullable TlsContexts tls;
     private final Compression compression;
+    private final @Nullable Admission admission;
 
-    private TcpOptions(@Nullable TlsContexts tls, Compression compression) {
+    private TcpOptions(@Nullable TlsContexts tls, Compression compression,
+            @Nullable Admission admission) {
+        this.admission = admission;
         this.tls = tls;
         this.compression = compression;
     }
@@ -22,14 +25,23 @@ public final class TcpOptions {
      * These options with TLS on all connections, in both directions. Peers without TLS are refused.
      */
     public TcpOptions withTls(TlsContexts value) {
-        return new TcpOptions(value, compression);
+        return new TcpOptions(value, compression, admission);
     }
 
     /**
      * These options with {@code value} on connections with peers that want the same compression.
      */
     public TcpOptions withCompression(Compression value) {
-        return new TcpOptions(tls, value);
+        return new TcpOptions(tls, value, admission);
+    }
+
+    /** These options with {@code value} deciding which peers of the cluster may connect. */
+    public TcpOptions withAdmission(Admission value) {
+        return new TcpOptions(tls, compression, value);
+    }
+
+    Optional<Admission> admission() {
+        return Optional.ofNullable(admission);
     }
 
     /** The TLS of all connections; empty without TLS. */

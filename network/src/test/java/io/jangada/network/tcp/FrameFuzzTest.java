@@ -134,10 +134,10 @@ class FrameFuzzTest {
             var hello = new Hello(random.nextLong(), random.nextLong(), random.nextLong(),
                     oneOf(StreamKind.values(), random),
                     oneOf(Compression.values(), random));
-            assertThat(Hello.decode(hello.encoded())).isEqualTo(hello);
+            assertThat(Hello.decode(hello.encoded(), Hello.FIRST)).isEqualTo(hello);
             byte[] bytes = Mutations.of(hello.encoded().array(), hello.encoded().array(), random);
             try {
-                assertThat(Hello.decode(ByteBuffer.wrap(bytes)).encoded().remaining())
+                assertThat(Hello.decode(ByteBuffer.wrap(bytes), Hello.FIRST).encoded().remaining())
                         .isEqualTo(hello.encoded().remaining());
             } catch (ProtocolException refused) {
                 assertThat(refused.getMessage()).as("seed %s run %s", seed, run).isNotEmpty();
