@@ -1,8 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
+import io.jangada.raft.model.Bytes;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.internal.Origin;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.DirectoryLockedException;
 import io.jangada.wal.disk.Disk;
@@ -10,6 +12,7 @@ import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,29 +20,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's data directory. The file {@code member/identity} and its copy name the cluster and the member; {@code member/lock} keeps other
- * processes out. For the starting thread.
+ * A member's data directory. The file {@code member/identity} and its copy name the cluster, its origin and the member;
+ * {@code member/lock} keeps other processes out. Thread-safe: one lock, held while it writes.
  */
 final class DataDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
     private static final String FORMAT = "jangada-member 1";
+    /** Has one more line, for the origin. A plain origin keeps the first format, so the member can go back to a release that knows none. */
+    private static final String FORMAT_WITH_ORIGIN = "jangada-member 2";
+    private static final String FORCING = " forcing";
     private static final String LOCK = "lock";
     private static final String IDENTITY = "identity";
 
     private final DirectoryLock lock;
-    private final Identity identity;
+    private final TwinFile file;
+    /** Written under the lock, read by any thread. */
+    private volatile Identity identity;
+    private boolean closed;
 
     /**
      * The cluster and the member to which the data belongs.
      *
      * @param peerUrls of the initial members, by ID
      * @param names of the initial members, by ID
+     * @param isForcing whether the origin is that of a forced cluster, while the log may still have the other members
      */
     record Identity(long clusterId, long memberId, Map<Long, List<String>> peerUrls,
-            Map<Long, String> names) {
+            Map<Long, String> names, Origin origin, boolean isForcing) {
         Identity {
             peerUrls = Map.copyOf(peerUrls);
             names = Map.copyOf(names);
+        }
+
+        /** With a plain origin. */
+        Identity(long clusterId, long memberId, Map<Long, List<String>> peerUrls,
+                Map<Long, String> names) {
+            this(clusterId, memberId, peerUrls, names, Origin.PLAIN, false);
+        }
+
+        Identity with(Origin next) {
+            return new Identity(clusterId, memberId, peerUrls, names, next, isForcing);
+        }
+
+        Identity forcing(boolean value) {
+            return new Identity(clusterId, memberId, peerUrls, names, origin, value);
         }
 
         static Identity of(ServerConfig config) {
@@ -58,8 +82,9 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private DataDirectory(DirectoryLock lock, Identity identity) {
+    private DataDirectory(DirectoryLock lock, TwinFile file, Identity identity) {
         this.lock = lock;
+        this.file = file;
         this.identity = identity;
     }
 
@@ -68,7 +93,7 @@ final class DataDirectory implements AutoCloseable {
         /** Throws if the configuration is wrong. Called before anything is written. */
         default void check() throws StartException {}
 
-        Identity identity() throws StartException;
+        Identity identity() throws StartException, IOException;
     }
 
     /** Creates the log's directory if it is outside {@code dataDir}. If that fails, nothing is written to {@code dataDir}. */
@@ -100,7 +125,7 @@ final class DataDirectory implements AutoCloseable {
             try {
                 Identity identity = identity(file, beginning);
                 opened = true;
-                return new DataDirectory(lock, identity);
+                return new DataDirectory(lock, file, identity);
             } finally {
                 if (!opened) {
                     lock.close();
@@ -173,7 +198,12 @@ final class DataDirectory implements AutoCloseable {
     }
 
     private static String encode(Identity identity) {
-        StringBuilder text = new StringBuilder(FORMAT).append('\n')
+        String head = identity.origin.equals(Origin.PLAIN)
+                ? FORMAT
+                : FORMAT_WITH_ORIGIN + '\n'
+                        + HexFormat.of().formatHex(identity.origin.encode().toByteArray())
+                        + (identity.isForcing ? FORCING : "");
+        StringBuilder text = new StringBuilder(head).append('\n')
                 .append(Long.toHexString(identity.clusterId)).append(' ')
                 .append(Long.toHexString(identity.memberId)).append('\n');
         new TreeMap<>(identity.peerUrls).forEach((id, urls) -> text.append(Long.toHexString(id))
@@ -184,29 +214,50 @@ final class DataDirectory implements AutoCloseable {
 
     private static Identity decode(String text, Path file) throws StartException {
         String[] lines = text.split("\n", -1);
-        if (!lines[0].equals(FORMAT)) {
+        boolean hasOrigin = lines[0].equals(FORMAT_WITH_ORIGIN);
+        if (!hasOrigin && !lines[0].equals(FORMAT)) {
             throw new StartException(file + " has format \"" + lines[0] + "\", but this program"
-                    + " reads \"" + FORMAT + "\": start the version that wrote it");
+                    + " reads \"" + FORMAT + "\" and \"" + FORMAT_WITH_ORIGIN
+                    + "\": start the version that wrote it");
         }
+        int idLine = hasOrigin ? 2 : 1;
         Map<Long, List<String>> urls = new TreeMap<>();
         Map<Long, String> names = new TreeMap<>();
-        for (int i = 2; i < lines.length - 1; i++) {
+        for (int i = idLine + 1; i < lines.length - 1; i++) {
             String[] parts = lines[i].split(" ", 3);
             long id = Long.parseUnsignedLong(parts[0], 16);
             urls.put(id, List.of(parts[1].split(",", -1)));
             names.put(id, parts[2]);
         }
-        String[] ids = lines[1].split(" ", 2);
+        String[] ids = lines[idLine].split(" ", 2);
         return new Identity(Long.parseUnsignedLong(ids[0], 16),
-                Long.parseUnsignedLong(ids[1], 16), urls, names);
+                Long.parseUnsignedLong(ids[1], 16), urls, names,
+                hasOrigin ? origin(lines[1].split(" ", 2)[0], file) : Origin.PLAIN,
+                hasOrigin && lines[1].endsWith(FORCING));
+    }
+
+    private static Origin origin(String hex, Path file) throws StartException {
+        return Origin.decode(Bytes.wrap(HexFormat.of().parseHex(hex)))
+                .orElseThrow(() -> new StartException(file + " has an origin that this program"
+                        + " cannot read: start the version that wrote it"));
     }
 
     Identity identity() {
         return identity;
     }
 
+    /** Stores {@code next}, durably and atomically. Blocks. */
+    synchronized void replace(Identity next) throws IOException {
+        if (closed) {
+            throw new IOException("the member has stopped");
+        }
+        file.write(encode(next));
+        identity = next;
+    }
+
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        closed = true;
         lock.close();
     }
 }

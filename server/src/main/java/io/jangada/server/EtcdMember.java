@@ -17,6 +17,7 @@ import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.StoredCluster;
+import io.jangada.server.internal.Origin;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import java.io.IOException;
@@ -94,15 +95,18 @@ final class EtcdMember implements AutoCloseable {
         return new StartException("the etcd in data directory " + dataDir + " " + why);
     }
 
-    /** The IDs of the cluster and the member, and where the members are. */
-    DataDirectory.Identity identity() {
+    /** The IDs of the cluster and the member, and where the members are. A directory from {@code etcdutl snapshot restore} begins a new cluster. */
+    DataDirectory.Identity identity() throws IOException {
         Map<Long, List<String>> urls = new TreeMap<>();
         Map<Long, String> names = new TreeMap<>();
         for (Member one : cluster.members()) {
             urls.put(one.getID(), one.getRaftAttributes().getPeerUrlsList());
             names.put(one.getID(), one.getMemberAttributes().getName());
         }
-        return new DataDirectory.Identity(log.clusterId(), log.memberId(), urls, names);
+        return new DataDirectory.Identity(log.clusterId(), log.memberId(), urls, names)
+                .with(isRestored(cluster, log)
+                        ? Origin.restored(database.status(), RevisionBump.NONE, urls.keySet())
+                        : Origin.PLAIN);
     }
 
     /** Writes the content of etcd's database into {@code store}, which is empty. */
@@ -140,11 +144,16 @@ final class EtcdMember implements AutoCloseable {
      */
     private static EntryId mark(StoredCluster cluster, EtcdLog log) {
         EntryId applied = cluster.applied();
-        boolean isNew = applied.term() == 1 && applied.index() == cluster.members().size()
-                && log.snapshotIndex() == applied.index() && log.entries().isEmpty();
-        return isNew
+        return isRestored(cluster, log)
                 ? Restoration.BEGINNING
                 : new EntryId(applied.term(), shifted(applied.index()));
+    }
+
+    /** Whether etcdutl has restored the directory, and etcd has not run on it since. */
+    private static boolean isRestored(StoredCluster cluster, EtcdLog log) {
+        EntryId applied = cluster.applied();
+        return applied.term() == 1 && applied.index() == cluster.members().size()
+                && log.snapshotIndex() == applied.index() && log.entries().isEmpty();
     }
 
     /* The command has the same encoding in both logs. The first entry of a leader is empty. */

@@ -268,7 +268,7 @@ public final class EtcdServer implements AutoCloseable {
         Map<Long, List<String>> peerUrls = repair.peerUrls();
         RaftHost host = repair.open(RaftHost
                 .builder(identity.clusterId(), identity.memberId(), directory)
-                .network(wires.apply(peers(identity)))
+                .network(wires.apply(peers(data)))
                 .walDirectory(config.walDir()).loops(loops).metrics(metrics.raft())
                 .tracing(true)
                 .version(Applier.VERSION));
@@ -351,10 +351,12 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private Network peers(DataDirectory.Identity identity) {
+    private Network peers(DataDirectory data) throws IOException {
+        DataDirectory.Identity identity = data.identity();
         return new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
-                peerOptions, TcpLimits.DEFAULTS, runtime());
+                peerOptions.withAdmission(new OriginKeeper(data, new SecureRandom())),
+                TcpLimits.DEFAULTS, runtime());
     }
 
     private Tokens tokens() throws StartException {

@@ -42,9 +42,7 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
         if (config.initialClusterState() == InitialClusterState.EXISTING) {
             return joining(complete).identity();
         }
-        DataDirectory.Identity first = DataDirectory.Identity.of(complete);
-        joining(complete).refuseIfBegun(first.clusterId());
-        return first;
+        return joining(complete).founder(DataDirectory.Identity.of(complete));
     }
 
     private Joining joining(ServerConfig complete) {

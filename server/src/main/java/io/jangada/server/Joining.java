@@ -3,26 +3,32 @@ package io.jangada.server;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.tcp.TcpInquiry;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Roster;
 import io.jangada.server.config.SamePlaces;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.internal.Origin;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Finds out the ID of a member that was added to an existing cluster. It asks the members in {@code --initial-cluster}, on their peer
- * ports, for the cluster's ID and members, and looks for its own peer URLs. Before a member founds a new cluster, it asks the others
+ * ports, for the cluster's ID, origin and members, and looks for its own peer URLs. Before a member founds a new cluster, it asks the others
  * whether they already belong to one. For the starting thread.
  */
 final class Joining {
@@ -37,11 +43,14 @@ final class Joining {
      * How long to wait.
      *
      * @param member for a member that knows this one
-     * @param answer for the answers of members that may belong to another cluster
+     * @param answer for each round of answers
      */
     record Patience(Duration member, Duration answer) {
         static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(5));
     }
+
+    /** What the member at {@code from} says of its cluster. */
+    private record Answer(HostPort from, Roster roster, Origin origin) {}
 
     Joining(ServerConfig config, TcpInquiry inquiry, long group, Patience patience) {
         this.config = config;
@@ -58,18 +67,22 @@ final class Joining {
         }
     }
 
-    /** Asks one member after the other, and repeats that for a while: a member may not know yet that this one was added. */
+    /** Asks all members, and repeats that for a while: they may not know yet that this one was added. */
     DataDirectory.Identity identity() throws StartException {
         check();
-        List<HostPort> others = others();
         long end = System.nanoTime() + patience.member().toNanos();
         while (true) {
             StringBuilder failures = new StringBuilder();
-            for (HostPort other : others) {
-                Optional<DataDirectory.Identity> found = ask(other, failures);
-                if (found.isPresent()) {
-                    return found.get();
-                }
+            Map<HostPort, DataDirectory.Identity> found = new LinkedHashMap<>();
+            for (Answer answer : askAll(failures)) {
+                identity(answer.roster()).ifPresentOrElse(
+                        identity -> found.put(answer.from(), identity.with(answer.origin())),
+                        () -> failures.append(' ').append(answer.from())
+                                .append(" knows no member at ")
+                                .append(config.initialAdvertisePeerUrls()).append(';'));
+            }
+            if (!found.isEmpty()) {
+                return ofMostMembers(found);
             }
             if (System.nanoTime() - end > 0) {
                 throw new StartException("cannot join:" + failures);
@@ -79,32 +92,71 @@ final class Joining {
     }
 
     /**
-     * Refuses to found the cluster {@code clusterId} if another member already belongs to a different one. In that case the cluster exists,
-     * perhaps with changed members, and this member may be one that lost its data. Asks all members once, at the same time. Members that
-     * have not started yet do not answer.
+     * Returns {@code first} with the origin of the members that already run. Asks all members once; those that have not started yet do not
+     * answer.
+     *
+     * @throws StartException if another member belongs to a cluster with another ID. In that case the cluster exists, perhaps with changed
+     *     members, and this member may be one that lost its data
      */
-    void refuseIfBegun(long clusterId) throws StartException {
-        Map<HostPort, CompletableFuture<Bytes>> answers = new LinkedHashMap<>();
-        for (HostPort other : others()) {
-            /* Each member has its own thread, since the look-up of a name may take longer than the question. */
-            answers.put(other, CompletableFuture
-                    .supplyAsync(() -> inquiry.ask(other, group).join(),
-                            task -> Thread.ofPlatform().daemon().name("ask-" + other)
-                                    .start(task))
-                    .completeOnTimeout(Bytes.EMPTY, patience.answer().toMillis(),
-                            TimeUnit.MILLISECONDS)
-                    .exceptionally(absent -> Bytes.EMPTY));
-        }
-        for (var answer : answers.entrySet()) {
-            Optional<Roster> roster = Roster.decode(answer.getValue().join());
-            if (roster.isPresent() && roster.get().clusterId() != clusterId) {
-                throw new StartException("the member at " + answer.getKey()
-                        + " belongs to cluster " + Long.toHexString(roster.get().clusterId())
+    DataDirectory.Identity founder(DataDirectory.Identity first) throws StartException {
+        Map<HostPort, DataDirectory.Identity> found = new LinkedHashMap<>();
+        for (Answer answer : askAll(new StringBuilder())) {
+            if (answer.roster().clusterId() != first.clusterId()) {
+                throw new StartException("the member at " + answer.from()
+                        + " belongs to cluster " + Long.toHexString(answer.roster().clusterId())
                         + ", not to the new one of --initial-cluster and --initial-cluster-token:"
                         + " to join it, or to return to it without data, start with"
                         + " --initial-cluster-state existing");
             }
+            if (!answer.origin().isUndecided()) {
+                found.put(answer.from(), first.with(answer.origin()));
+            }
         }
+        return found.isEmpty() ? first.with(Origin.UNDECIDED) : ofMostMembers(found);
+    }
+
+    /* After a restore, an old member may still run beside the new ones. If as many members say one thing as another, only the operator
+     * knows which cluster is wanted. */
+    private static DataDirectory.Identity ofMostMembers(Map<HostPort, DataDirectory.Identity> found)
+            throws StartException {
+        Collection<DataDirectory.Identity> all = found.values();
+        DataDirectory.Identity best = Collections.max(all,
+                Comparator.comparingInt(one -> agreeing(one, all).size()));
+        List<DataDirectory.Identity> most = agreeing(best, all);
+        if (all.stream().anyMatch(
+                one -> !most.contains(one) && agreeing(one, all).size() == most.size())) {
+            StringJoiner sides = new StringJoiner("; ");
+            found.forEach((at, one) -> sides.add("the cluster at " + at + " has the ID "
+                    + Long.toHexString(one.clusterId()) + " and was " + one.origin()));
+            throw new StartException("cannot join, since the other members belong to different"
+                    + " clusters or restores: stop those that have the wrong data (" + sides + ")");
+        }
+        return best.with(most.stream().map(DataDirectory.Identity::origin).reduce(best.origin(),
+                (sum, next) -> sum.union(next).orElse(sum)));
+    }
+
+    private static List<DataDirectory.Identity> agreeing(DataDirectory.Identity one,
+            Collection<DataDirectory.Identity> all) {
+        return all.stream().filter(other -> other.clusterId() == one.clusterId()
+                && other.origin().union(one.origin()).isPresent()).toList();
+    }
+
+    /** Asks all other members at the same time. Appends to {@code failures} why the others gave no answer. */
+    private List<Answer> askAll(StringBuilder failures) throws StartException {
+        Map<HostPort, CompletableFuture<TcpInquiry.Reply>> replies = new LinkedHashMap<>();
+        for (HostPort other : others()) {
+            /* Each member has its own thread, since the look-up of a name may take longer than the question. */
+            replies.put(other, CompletableFuture
+                    .supplyAsync(() -> inquiry.askWithCredential(other, group).join(),
+                            task -> Thread.ofPlatform().daemon().name("ask-" + other)
+                                    .start(task))
+                    .orTimeout(patience.answer().toMillis(), TimeUnit.MILLISECONDS));
+        }
+        List<Answer> answers = new ArrayList<>();
+        for (var reply : replies.entrySet()) {
+            answer(reply.getKey(), reply.getValue(), failures).ifPresent(answers::add);
+        }
+        return answers;
     }
 
     private List<HostPort> others() {
@@ -114,22 +166,22 @@ final class Joining {
                 .toList();
     }
 
-    private Optional<DataDirectory.Identity> ask(HostPort other, StringBuilder failures)
-            throws StartException {
+    private Optional<Answer> answer(HostPort other, CompletableFuture<TcpInquiry.Reply> asked,
+            StringBuilder failures) throws StartException {
         try {
-            Bytes answer = inquiry.ask(other, group).get();
-            Optional<Roster> roster = Roster.decode(answer);
-            Optional<DataDirectory.Identity> found = roster.flatMap(this::identity);
-            if (found.isEmpty()) {
-                failures.append(' ').append(other).append(" knows no member at ")
-                        .append(config.initialAdvertisePeerUrls()).append(';');
+            TcpInquiry.Reply reply = asked.get();
+            Optional<Answer> answer = Roster.decode(reply.answer()).flatMap(roster -> Origin
+                    .decode(reply.credential()).map(origin -> new Answer(other, roster, origin)));
+            if (answer.isEmpty()) {
+                failures.append(' ').append(other).append(" answers in an unknown format;");
             }
-            return found;
+            return answer;
         } catch (ExecutionException failed) {
+            Throwable cause = failed.getCause() == null ? failed : failed.getCause();
             failures.append(' ').append(other).append(": ")
-                    .append(String.valueOf(failed.getCause() == null
-                            ? failed.getMessage()
-                            : failed.getCause().getMessage()))
+                    .append(cause instanceof TimeoutException
+                            ? "no answer within " + patience.answer().toMillis() + " ms"
+                            : cause.getMessage())
                     .append(';');
             return Optional.empty();
         } catch (InterruptedException stopped) {

@@ -15,6 +15,7 @@ import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.Origin;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
@@ -31,8 +32,8 @@ import java.util.stream.Stream;
  * Creates a member's data directory from a snapshot file. The member belongs to a new cluster; the IDs follow from the configuration. If
  * all members are restored from the same file with the same options, their cluster starts with the state in the file.
  *
- * <p>The log of a restored cluster starts after a special entry. If the same members are started with empty directories by mistake, they
- * found a cluster with the same ID, but without that entry. So the two do not take each other's log for their own.
+ * <p>The new cluster may have the IDs of the old one. Its {@link Origin} keeps the two apart. Its log starts after a special entry, so a
+ * member that joins with an empty directory gets a snapshot.
  *
  * <p>The directory {@code member} gets its name only when everything in it is durable. The data directory itself is not replaced, since it
  * may be a mount point or a link. For a command's thread, which it blocks.
@@ -83,17 +84,19 @@ public final class Restoration {
                 file.checkDigest();
             }
             SnapshotStatus status = file.status();
-            new Restoration(config, bump).restore(file);
+            new Restoration(config, bump).restore(file, status);
             return status;
         }
     }
 
-    private void restore(SnapshotFile file) throws StartException, IOException {
+    private void restore(SnapshotFile file, SnapshotStatus status)
+            throws StartException, IOException {
         requireEmpty(dataDir, "data directory");
         requireEmpty(walDir, "write-ahead log directory");
         deleteLeftOver();
-        try (DataDirectory directory = DataDirectory.open(work,
-                () -> DataDirectory.Identity.of(config))) {
+        DataDirectory.Identity plain = DataDirectory.Identity.of(config);
+        Origin origin = Origin.restored(status, bump, plain.peerUrls().keySet());
+        try (DataDirectory directory = DataDirectory.open(work, () -> plain.with(origin))) {
             boolean done = false;
             try {
                 fill(file, directory.identity());

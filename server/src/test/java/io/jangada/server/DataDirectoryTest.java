@@ -68,13 +68,13 @@ class DataDirectoryTest {
         Path file = directory.resolve("member/identity");
         String text = Files.readString(file);
         String body = text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1)
-                .replace("jangada-member 1", "jangada-member 2");
+                .replace("jangada-member 1", "jangada-member 3");
         String later = body + TwinFile.checksum(body) + "\n";
         Files.writeString(file, later);
 
         assertThatThrownBy(() -> DataDirectory.open(directory, () -> IDENTITY))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("\"jangada-member 2\"")
+                .hasMessageContaining("\"jangada-member 3\"")
                 .hasMessageContaining("reads \"jangada-member 1\"");
         assertThat(file).hasContent(later);
     }
