@@ -4,6 +4,7 @@ package io.jangada.cli;
 import io.jangada.cli.tracing.Collector;
 import io.jangada.server.DiskFailedException;
 import io.jangada.server.EtcdServer;
+import io.jangada.server.ForcedCluster;
 import io.jangada.server.RebuildNeededException;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
@@ -99,6 +100,9 @@ final class ServerCommand implements Callable<Integer> {
         flags.notes().forEach(LOGGER::warn);
         if (tracing.isPresent()) {
             collector = new Collector(tracing.get());
+        }
+        if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
+            ForcedCluster.begin(config);
         }
         server = started(config);
         logStart(config);

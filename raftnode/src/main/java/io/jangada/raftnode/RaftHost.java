@@ -157,7 +157,7 @@ public final class RaftHost implements AutoCloseable {
         try {
             SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
                     identity, SNAPSHOTS_RETAINED);
-            record = SlotFile.open(from.disk(), from.walDirectory().resolve("member"),
+            record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
                     MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
             transport = HostNetwork.of(from);
             String id = Long.toHexString(from.memberId());

@@ -250,6 +250,7 @@ public final class EtcdServer implements AutoCloseable {
         DataDirectory data = DataDirectory.open(config.dataDir(), new FirstStart(config,
                 new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, runtime())));
         own(data);
+        ForcedCluster.resume(config, data);
         DataDirectory.Identity identity = data.identity();
         Path directory = config.dataDir().resolve("member");
         Quarantine quarantine = new Quarantine(directory, config.walDir());

@@ -69,6 +69,13 @@ final class Quarantine {
         return new TwinFile(directory, FILE).exists();
     }
 
+    /** Whether the state in {@code directory} is damaged, or may differ from the others'. Changes nothing. */
+    static boolean distrusts(Path directory) throws IOException {
+        TwinFile file = new TwinFile(directory, FILE);
+        return file.exists()
+                && file.read().filter(text -> text.startsWith(Step.REBUILDS.line + "\n")).isEmpty();
+    }
+
     Step step() {
         return step;
     }

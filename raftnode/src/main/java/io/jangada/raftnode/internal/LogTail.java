@@ -70,6 +70,15 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         return entries.isEmpty() ? base.last() : entries.getLast().id();
     }
 
+    /** The members after the last entry. */
+    public ConfState members() {
+        ConfState members = base.confState();
+        for (Entry entry : entries) {
+            members = entry.type() == EntryType.NORMAL ? members : after(entry, members);
+        }
+        return members;
+    }
+
     /** Describes this tail for a member that knows the entries up to {@code commit} to be committed. */
     public GroupExport summary(long commit) {
         return new GroupExport(last(), entries.stream()
@@ -125,16 +134,20 @@ public record LogTail(AppliedState base, List<Entry> entries) {
     private static ConfState change(StateMachine<?> machine, Entry entry, ConfState before) {
         ConfChange change = ConfChangeEntries.open(entry);
         Envelope.check(change.context(), entry.id());
-        ConfState after;
-        try {
-            // Nothing is sent, so the members' windows of one message do not matter.
-            Changed from = Changer.restore(before, entry.index(), 1, 0);
-            after = new Changer(from, entry.index(), 1, 0).change(change).config().toConfState();
-        } catch (ConfChangeException impossible) {
-            throw new InvariantViolation("the change of membership in " + entry.id()
-                    + " does not fit " + before + ": " + impossible.getMessage());
-        }
+        ConfState after = after(entry, before);
         machine.applyConfChange(entry.id(), ConfChangeEntries.plain(change), after);
         return after;
+    }
+
+    private static ConfState after(Entry change, ConfState before) {
+        try {
+            // Nothing is sent, so the members' windows of one message do not matter.
+            Changed from = Changer.restore(before, change.index(), 1, 0);
+            return new Changer(from, change.index(), 1, 0).change(ConfChangeEntries.open(change))
+                    .config().toConfState();
+        } catch (ConfChangeException impossible) {
+            throw new InvariantViolation("the change of membership in " + change.id()
+                    + " does not fit " + before + ": " + impossible.getMessage());
+        }
     }
 }

@@ -99,8 +99,15 @@ public final class GroupRecovery {
     /** Like {@link #recover}, for a group that will not run: this writes nothing to the log. */
     public static Recovered read(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, Optional<WalRecovery.Group> found) throws IOException {
-        return new GroupRecovery(config, machine, snapshots, (resets, mark, hardState) -> {},
-                group -> {}, new SlabPool(0)).recover(found, () -> Snapshot.EMPTY);
+        return stopped(config, machine, snapshots, (resets, mark, hardState) -> {}, found);
+    }
+
+    /** Like {@link #recover}, without a host. {@code config} names only this member, so no log is reset. */
+    public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
+            SnapshotStore snapshots, LogWriter marks, Optional<WalRecovery.Group> found)
+            throws IOException {
+        return new GroupRecovery(config, machine, snapshots, marks, group -> {}, new SlabPool(0))
+                .recover(found, () -> Snapshot.EMPTY);
     }
 
     /**

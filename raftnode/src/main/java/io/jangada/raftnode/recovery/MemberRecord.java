@@ -15,6 +15,8 @@ import java.util.TreeMap;
 
 /** What a data directory remembers beside the log. {@link MemberFile} changes one copy on the WAL loop, and publishes others to read. */
 public final class MemberRecord {
+    /** The name of its file, in the directory of the log. */
+    public static final String FILE = "member";
     /** Of the format, which the file around the record says. */
     public static final int VERSION = 1;
     /** A slot that holds any record. */

@@ -133,7 +133,7 @@ public final class FlagTable {
             downgrade-check-time | duration | 5s | ignored | there are no downgrades
             snapshot-catchup-entries | unsigned | 5000 | used | Entries that stay in the log for slow followers.
             # Unsafe features
-            force-new-cluster | bool | false | refused | members that come back would make two clusters; use snapshot save --data-dir and snapshot restore
+            force-new-cluster | bool | false | used | Makes this member the only one of a new cluster, with its data and its IDs. Each start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | the log is always forced to disk
             # Only in Jangada
             console | string | read-only | used | The web console at /console on the client port: off, read-only, or on, which also edits keys, leases and users.

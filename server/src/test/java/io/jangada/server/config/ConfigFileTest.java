@@ -266,7 +266,9 @@ class ConfigFileTest {
     void unreadableOrUnsupportedFileIsRefused() throws Exception {
         assertThat(FlagValues.of(FlagArguments.parse(List.of()),
                 Map.of("ETCD_CONFIG_FILE", file("name: m2"))).text("name")).isEqualTo("m2");
-        assertRefused("force-new-cluster: true", "--force-new-cluster is refused");
+        assertThat(FlagValues.of(FlagArguments.parse(List.of()),
+                Map.of("ETCD_CONFIG_FILE", file("force-new-cluster: true")))
+                .bool("force-new-cluster")).isTrue();
         assertRefused("election-timeout: soon", "--election-timeout is \"soon\"");
         assertRefused("quota-backend-bytes: 8.5", "--quota-backend-bytes is \"8.5\"");
         assertRefused("snapshot-count: -5", "--snapshot-count is \"-5\"");

@@ -1,0 +1,142 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.internal;
+
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalRecovery;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Makes a stopped member the only member of its group, without a quorum. It commits the whole log, and behind it changes that remove the
+ * other members (etcd: CreateConfigChangeEnts). etcd first drops the entries that it does not know to be committed; {@link LogTail} says why
+ * they must stay. The next start applies all of this like any committed entries.
+ *
+ * <p>The log then differs from the other members' logs. The caller must keep those members away for good. For a host with one group, and a
+ * persistent state machine. Blocks the caller's thread.
+ */
+public final class SoleVoter {
+    private SoleVoter() {}
+
+    /** The caller's step between the checks and the first change. */
+    public interface Decision {
+        /** Records durably that the member leaves its peers, and that {@link #make} must be repeated until it has returned. */
+        void record() throws IOException;
+    }
+
+    /**
+     * Changes the member's files. May be repeated, also after a failure or a crash.
+     *
+     * @return the number of commands and changes that the member had not known to be committed
+     * @throws IOException if the disk fails, or the member cannot go on alone. Before {@code decision}, this method changes only what a
+     *     start would change
+     */
+    public static long make(StoppedHost host, long group, StateMachine<?> machine,
+            Decision decision) throws IOException {
+        if (!hasLog(host, group)) {
+            throw new IOException("the member has no log in " + host.walDirectory());
+        }
+        WalRecovery opened = Wal.open(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
+                host.identity());
+        try (Wal wal = opened.wal();
+                SnapshotStore snapshots = SnapshotStore.open(host.disk(), host.snapshotDirectory(),
+                        host.identity(), 1)) {
+            long self = host.identity().memberId();
+            GroupRecovery.Recovered recovered = GroupRecovery.stopped(
+                    GroupConfig.builder(group, GroupStart.JOIN,
+                            List.of(new Member(self, List.of()))).build(),
+                    machine, snapshots, (resets, mark, hardState) -> {
+                        wal.mark(group, mark);
+                        wal.append(group, hardState, List.of());
+                        wal.force();
+                    }, find(opened.groups(), group));
+            HardState before = recovered.storage().initialState().hardState();
+            LogTail tail = new LogTail(recovered.applied(),
+                    LogTail.entriesAfter(recovered.storage(), recovered.applied().index()));
+            long term = Math.max(before.term(), tail.last().term()) + 1;
+            List<Entry> changes = entries(changes(tail.members(), self), term, tail.last().index());
+
+            decision.record();
+            forgetLosses(host);
+            if (snapshots.newest(group).filter(file -> file.id().index() > tail.last().index())
+                    .isPresent()) { // The old leader sent it, and this member never installed it.
+                snapshots.deleteBefore(group, Long.MAX_VALUE);
+                host.disk().syncDirectory(host.snapshotDirectory());
+            }
+            wal.append(group, new HardState(term, 0, tail.last().index() + changes.size()),
+                    changes);
+            wal.force();
+            return tail.summary(before.commit()).uncommittedCount();
+        }
+    }
+
+    /* Opening would create a log, and so hide from the next start that the member has lost it. */
+    private static boolean hasLog(StoppedHost host, long group) throws IOException {
+        return host.disk().exists(host.walDirectory())
+                && find(Wal.read(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
+                        host.identity()), group).filter(log -> log.lastIndex() > 0).isPresent();
+    }
+
+    private static Optional<WalRecovery.Group> find(List<WalRecovery.Group> groups, long group) {
+        return groups.stream().filter(one -> one.group() == group).findAny();
+    }
+
+    /* A learner becomes a voter first, since no change may remove the last voter. */
+    private static List<ConfChange> changes(ConfState members, long self) throws IOException {
+        List<Long> all = Stream.of(members.voters(), members.learners(), members.learnersNext())
+                .flatMap(List::stream).toList();
+        if (!all.contains(self)) {
+            throw new IOException("the log of member %x ends without it among the members: %s"
+                    .formatted(self, members));
+        }
+        List<ConfChange> changes = new ArrayList<>();
+        if (members.isJoint()) {
+            changes.add(change(List.of()));
+        }
+        if (!members.voters().contains(self)) {
+            changes.add(change(List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, self))));
+        }
+        Stream.concat(all.stream(), members.votersOutgoing().stream()).distinct()
+                .filter(id -> id != self).forEach(id -> changes.add(
+                        change(List.of(new ConfChangeSingle(ConfChangeType.REMOVE_NODE, id)))));
+        return changes;
+    }
+
+    private static ConfChange change(List<ConfChangeSingle> steps) {
+        return new ConfChange.V2(ConfChangeTransition.AUTO, steps, Bytes.EMPTY);
+    }
+
+    private static List<Entry> entries(List<ConfChange> changes, long term, long lastIndex) {
+        List<Entry> entries = new ArrayList<>();
+        for (ConfChange change : changes) {
+            entries.add(new Entry(term, lastIndex + 1 + entries.size(), change.entryType(),
+                    ConfChangeCodec.encode(change)));
+        }
+        return entries;
+    }
+
+    /* The member's record may hold a loss, and only the old peers could end the recovery from it. */
+    private static void forgetLosses(StoppedHost host) throws IOException {
+        host.disk().delete(host.walDirectory().resolve(MemberRecord.FILE));
+        host.disk().syncDirectory(host.walDirectory());
+    }
+}

@@ -1,0 +1,110 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server;
+
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.mvcc.rocksdb.RoomListener;
+import io.jangada.raftnode.internal.SoleVoter;
+import io.jangada.raftnode.internal.StoppedHost;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns a stopped member into the only member of a new cluster: {@code --force-new-cluster}. The member keeps its ID, the cluster's ID, its
+ * state and its whole log. The new cluster has a new origin, so the other members can never return with their data (ADR 14).
+ *
+ * <p>One write of the identity decides. Before it, the directory holds the old member. After it, any start finishes the work, with or without
+ * the flag. For the starting thread, which it blocks.
+ */
+public final class ForcedCluster {
+    private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
+
+    private ForcedCluster() {}
+
+    /**
+     * Removes all other members. Call it before {@link EtcdServer#start}. It first imports the data of etcd, if there is any. As in etcd, it
+     * does nothing to a directory without a member.
+     *
+     * @param config of the member; only its directories are used
+     * @throws StartException if the member runs, was removed, or has damaged or unreliable data; or if the disk fails
+     */
+    public static void begin(ServerConfig config) throws StartException {
+        try {
+            EtcdImport.run(config);
+            if (!DataDirectory.hasMember(config.dataDir())) {
+                LOGGER.info("--force-new-cluster has no effect: the data directory has no member");
+                return;
+            }
+            try (DataDirectory data = DataDirectory.open(config.dataDir(),
+                    () -> DataDirectory.Identity.of(config))) {
+                force(config, data);
+            }
+        } catch (IOException | RuntimeException | LinkageError failed) {
+            throw new StartException("cannot force a new cluster: "
+                    + StartException.because(failed).getMessage(), failed);
+        }
+    }
+
+    /** Finishes an interrupted {@link #begin}, if there is one. The caller has not opened the state or the log yet. */
+    static void resume(ServerConfig config, DataDirectory data) throws IOException {
+        if (data.identity().isForcing()) {
+            force(config, data);
+        }
+    }
+
+    private static void force(ServerConfig config, DataDirectory data) throws IOException {
+        Path directory = config.dataDir().resolve("member");
+        if (Quarantine.distrusts(directory)) {
+            throw new IOException("the state in " + config.dataDir()
+                    + " is not reliable: the member was about to rebuild it from the others");
+        }
+        DataDirectory.Identity identity = data.identity();
+        StoppedHost host = new StoppedHost(new FileDisk(),
+                new WalIdentity(identity.clusterId(), identity.memberId()), config.walDir(),
+                directory.resolve("snap"));
+        long uncommittedCount;
+        try (MvccStore store = open(directory.resolve("db"))) {
+            uncommittedCount = SoleVoter.make(host, EtcdServer.GROUP,
+                    new Applier(store, EtcdServer.members(identity), new ApplyObserver() {}),
+                    () -> decide(data));
+        }
+        data.replace(data.identity().forcing(false));
+        LOGGER.warn("forced a new cluster with this member alone: remove --force-new-cluster before"
+                + " you add members, or the next start removes them again member={} cluster={}"
+                + " kept-uncommitted-entries={}", Long.toHexString(identity.memberId()),
+                Long.toHexString(identity.clusterId()), uncommittedCount);
+    }
+
+    private static MvccStore open(Path database) {
+        RoomListener noWaiting = full -> {
+            if (full) {
+                throw new IllegalStateException("no room on the disk of " + database);
+            }
+        };
+        RocksBackend rows = RocksBackend.open(database, RocksLimits.DEFAULT, ignored -> {},
+                noWaiting, Applier::check);
+        try {
+            return MvccStore.open(rows);
+        } catch (RuntimeException failed) {
+            rows.close();
+            throw failed;
+        }
+    }
+
+    private static void decide(DataDirectory data) throws IOException {
+        DataDirectory.Identity identity = data.identity();
+        if (!identity.isForcing()) {
+            data.replace(identity.with(identity.origin().forced(new SecureRandom().nextLong()))
+                    .forcing(true));
+        }
+    }
+}
