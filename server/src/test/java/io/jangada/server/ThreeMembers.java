@@ -10,6 +10,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.network.FreePorts;
+import io.jangada.network.Network;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
 import io.netty.handler.ssl.SslContext;
@@ -37,6 +38,7 @@ final class ThreeMembers implements AutoCloseable {
     private final List<String> clientUrls = new ArrayList<>();
     private final @Nullable EtcdServer[] servers = new EtcdServer[3];
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private UnaryOperator<Network> wires = UnaryOperator.identity();
 
     ThreeMembers(Path folder) throws Exception {
         this(folder, 10_000);
@@ -89,6 +91,16 @@ final class ThreeMembers implements AutoCloseable {
                 .build();
     }
 
+    /** Wraps the network of each member that starts from now on. */
+    void wire(UnaryOperator<Network> wrapper) {
+        wires = wrapper;
+    }
+
+    /** The peer URL of {@code member}. */
+    String peerUrl(int member) {
+        return peerUrls.get(member);
+    }
+
     /** The data directory of {@code member}, 0 to 2. */
     Path directory(int member) {
         return folder.resolve("m" + member);
@@ -110,7 +122,7 @@ final class ThreeMembers implements AutoCloseable {
 
     /** Starts {@code member}. It may not be ready yet. */
     EtcdServer start(int member, CorruptionConfig corruption) throws Exception {
-        EtcdServer server = EtcdServer.start(config(member, corruption));
+        EtcdServer server = EtcdServer.start(config(member, corruption), wires);
         servers[member] = server;
         channels.get(member).resetConnectBackoff();
         return server;
