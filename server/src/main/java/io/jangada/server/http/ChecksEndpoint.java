@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * {@code verbose}, the lines also come with {@code ok}; {@code exclude=CHECK} leaves a check out (etcd: CheckRegistry).
  *
  * @param member empty while the member starts
- * @param checks in the order of the answer
+ * @param checks in the order in which they run and answer
  */
 record ChecksEndpoint(Supplier<Optional<LocalMember>> member, List<MemberCheck> checks)
         implements
@@ -49,7 +49,7 @@ record ChecksEndpoint(Supplier<Optional<LocalMember>> member, List<MemberCheck> 
             exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT, "starting\n");
             return;
         }
-        ask(exchange, present, asked(exchange));
+        ask(exchange, present, asked(exchange), new ArrayList<>());
     }
 
     /* A path for a single check ignores exclude: otherwise, no check would be left. */
@@ -67,26 +67,20 @@ record ChecksEndpoint(Supplier<Optional<LocalMember>> member, List<MemberCheck> 
         return checks.stream().filter(check -> !excluded.contains(check.label())).toList();
     }
 
-    private static void ask(HttpExchange exchange, LocalMember present, List<MemberCheck> asked) {
-        if (asked.isEmpty()) {
-            answer(exchange, List.of());
+    /** Runs the checks one after the other; {@code lines} has the results so far. */
+    private static void ask(HttpExchange exchange, LocalMember present, List<MemberCheck> asked,
+            List<String> lines) {
+        if (lines.size() == asked.size()) {
+            answer(exchange, lines);
             return;
         }
-        List<String> problems = new ArrayList<>();
-        asked.forEach(ignored -> problems.add(""));
-        int[] open = {asked.size()};
-        for (int i = 0; i < asked.size(); i++) {
-            int index = i;
-            MemberCheck check = asked.get(i);
-            check.ask(present, problem -> exchange.inLoop(() -> {
-                problems.set(index, problem.isEmpty()
-                        ? "[+]" + check.label() + " ok\n"
-                        : "[-]" + check.label() + " failed: " + problem + "\n");
-                if (--open[0] == 0) {
-                    answer(exchange, problems);
-                }
-            }));
-        }
+        MemberCheck check = asked.get(lines.size());
+        check.ask(present, asked, problem -> exchange.inLoop(() -> {
+            lines.add(problem.isEmpty()
+                    ? "[+]" + check.label() + " ok\n"
+                    : "[-]" + check.label() + " failed: " + problem + "\n");
+            ask(exchange, present, asked, lines);
+        }));
     }
 
     private static void answer(HttpExchange exchange, List<String> lines) {

@@ -44,7 +44,7 @@ record HealthEndpoint(Supplier<Optional<LocalMember>> member, Consumer<Boolean> 
             return;
         }
         MemberCheck read = isLocal ? MemberCheck.SERIALIZABLE_READ : MemberCheck.LINEARIZABLE_READ;
-        read.ask(present, problem -> answer(exchange,
+        read.ask(present, List.of(read), problem -> answer(exchange,
                 problem.isEmpty() ? "" : "RANGE ERROR:" + problem.replace("range error: ", "")));
     }
 

@@ -6,7 +6,9 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
+import io.jangada.server.internal.Readiness;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ enum MemberCheck {
     SERIALIZABLE_READ("serializable_read"),
     /** A quorum confirms a read. */
     LINEARIZABLE_READ("linearizable_read"),
-    /** This member is a voter. */
+    /** This member counts for the quorum: see {@link Readiness}. It follows the read, which brings the membership up to date. */
     NON_LEARNER("non_learner");
 
     private static final ByteString ANY_KEY = ByteString.copyFrom(new byte[1]);
@@ -38,7 +40,8 @@ enum MemberCheck {
         return label;
     }
 
-    void ask(LocalMember member, Consumer<String> answer) {
+    /** Runs this check as one of the checks of {@code probe}. */
+    void ask(LocalMember member, List<MemberCheck> probe, Consumer<String> answer) {
         switch (this) {
             case DATA_CORRUPTION -> answer.accept(alarms(member).contains(AlarmType.CORRUPT)
                     ? "alarm activated: CORRUPT"
@@ -46,9 +49,18 @@ enum MemberCheck {
             case SERIALIZABLE_READ -> answer.accept(localRead(member));
             case LINEARIZABLE_READ -> member.readIndex(() -> answer.accept(localRead(member)),
                     error -> answer.accept("range error: " + error.status().getDescription()));
-            case NON_LEARNER -> answer.accept(member.status().confState().learners()
-                    .contains(member.memberId()) ? "this member is a learner" : "");
+            case NON_LEARNER -> answer.accept(vote(member.status(), probe));
         }
+    }
+
+    /* A member that starts alone cannot learn whether it may vote. A probe that does not ask for a quorum passes there, as with etcd: it
+     * may decide when the next member starts. */
+    private static String vote(RaftStatus status, List<MemberCheck> probe) {
+        if (!Readiness.isVoter(status)) {
+            return "this member is a learner";
+        }
+        boolean needsVote = status.leader() != 0 || probe.contains(LINEARIZABLE_READ);
+        return needsVote && !status.votes() ? "this member does not vote yet" : "";
     }
 
     /** The alarms that are raised in the cluster. */
