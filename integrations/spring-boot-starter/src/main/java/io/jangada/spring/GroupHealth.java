@@ -21,6 +21,7 @@ record GroupHealth(String code, Map<String, Object> details) {
         if (status.stopped()) {
             return "DOWN";
         }
-        return status.leader() == 0 ? "OUT_OF_SERVICE" : "UP";
+        // A rolling restart stops the next member once this one is up.
+        return status.leader() == 0 || !status.votes() ? "OUT_OF_SERVICE" : "UP";
     }
 }
