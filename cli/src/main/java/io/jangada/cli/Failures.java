@@ -61,7 +61,8 @@ final class Failures {
             return OF_PROOF.contains(first) && command.name().equals(Tool.JANGADA.program())
                     ? GoText.quoted(first) + " is a command of jangada-proof, a program in the"
                             + " archive jangada-proof-" + VersionLines.jangadaVersion()
-                            + ".tar.gz"
+                            + ".tar.gz, which \"mvn package\" builds in proof/target. Unpack it, and add"
+                            + " its folder bin to the PATH: then this command works"
                     : unknown(first, command) + help;
         }
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("bad arguments")

@@ -95,6 +95,20 @@ class DistributionIT {
         assertThat(folder.resolve("data/member")).isDirectory();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"simulate", "torture", "conformance", "check-history"})
+    void commandOfJangadaProofIsPassedOnToThatProgram(String command) throws Exception {
+        Path proof = Files.writeString(folder.resolve("jangada-proof"),
+                "#!/bin/sh\nprintf '<%s>' \"$@\"\nexit 3\n");
+        assertThat(proof.toFile().setExecutable(true)).isTrue();
+
+        Process process = start(Path.of(Program.path()), Map.of("PATH", folder + ":/usr/bin:/bin"),
+                command, "a b");
+
+        assertThat(lines(process)).isEqualTo("<" + command + "><a b>");
+        assertThat(process.waitFor()).isEqualTo(3);
+    }
+
     @Test
     void archiveContainsTheProgram() throws Exception {
         Program.Result listed = Program.run(Map.of(), List.of("tar", "-tvzf",

@@ -144,7 +144,7 @@ class MainTest {
         assertThat(Main.run(arguments.split(" "))).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8)).matches(
                 "jangada: \"[a-z-]+\" is a command of jangada-proof, a program in the archive"
-                        + " jangada-proof-\\S+\\.tar\\.gz\\R");
+                        + " jangada-proof-\\S+\\.tar\\.gz, which \"mvn package\" builds in .* PATH.*\\R");
     }
 
     @Test
