@@ -21,4 +21,10 @@ public record AuthStatusAnswer(AuthStatusResponse response) implements Answer {
     public Object json() {
         return response;
     }
+
+    @Override
+    public void fields(Lines lines) {
+        lines.header(response.getHeader()).field("Enabled", response.getEnabled())
+                .unsigned("AuthRevision", response.getAuthRevision());
+    }
 }

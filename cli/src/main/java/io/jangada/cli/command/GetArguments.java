@@ -39,7 +39,7 @@ final class GetArguments implements TxnOperation {
     @Option(names = "--keys-only", description = "Print no values.")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "Print only the number of keys; with --write-out=fields only.")
+    @Option(names = "--count-only", description = "Print only the number of keys; with --write-out=fields or json only.")
     private boolean countOnly;
 
     @Option(names = "--print-value-only", description = "Print no keys; with --write-out=simple only.")
@@ -84,10 +84,6 @@ final class GetArguments implements TxnOperation {
         if (arguments.size() > 1 && extent != Extent.AS_GIVEN) {
             throw CommandFailure.badArguments("too many arguments, only accept one argument"
                     + " when `--prefix` or `--from-key` is set");
-        }
-        if (keysOnly && countOnly) {
-            throw CommandFailure.badArguments(
-                    "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
         }
         KeyRange range = KeyRange.of(arguments, extent);
         RangeRequest.Builder request = RangeRequest.newBuilder()

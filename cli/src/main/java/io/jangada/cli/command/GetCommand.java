@@ -26,7 +26,8 @@ public final class GetCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         RangeRequest request = arguments.request();
         return client.run((etcd, printer) -> {
-            if (arguments.countOnly() && printer.format() != Format.FIELDS) {
+            if (arguments.countOnly() && printer.format() != Format.FIELDS
+                    && printer.format() != Format.JSON) {
                 throw CommandFailure
                         .badArguments("--count-only is only for `--write-out=fields`");
             }

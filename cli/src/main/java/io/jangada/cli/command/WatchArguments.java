@@ -40,10 +40,6 @@ final class WatchArguments {
     WatchCreateRequest request(int programWords, long watchId, List<String> otherwise) {
         List<String> given = arguments.subList(0, arguments.size() - programWords);
         List<String> keys = given.isEmpty() ? otherwise : given;
-        if (!given.isEmpty() && !otherwise.isEmpty()) {
-            throw CommandFailure.badArguments(
-                    "bad number of arguments (found conflicting environment key)");
-        }
         if (keys.isEmpty() || keys.size() > 2) {
             throw CommandFailure.badArguments("bad number of arguments");
         }

@@ -3,8 +3,6 @@ package io.jangada.cli.command;
 
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +54,8 @@ public final class WatchCommand implements Callable<Integer> {
     private static List<String> keysOf(Map<String, String> environment) {
         String key = environment.getOrDefault("ETCDCTL_WATCH_KEY", "");
         String end = environment.getOrDefault("ETCDCTL_WATCH_RANGE_END", "");
-        if (key.isEmpty() && !end.isEmpty()) {
-            throw CommandFailure.badArguments(
-                    "ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END="
-                            + GoText.quoted(end));
-        }
-        return Stream.of(key, end).filter(value -> !value.isEmpty()).toList();
+        return key.isEmpty()
+                ? List.of()
+                : Stream.of(key, end).filter(value -> !value.isEmpty()).toList();
     }
 }
