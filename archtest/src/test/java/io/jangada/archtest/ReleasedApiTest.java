@@ -8,41 +8,80 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that were written against the jars of any release still compile and link. */
 class ReleasedApiTest {
-    /** The released commits, oldest first. */
-    static final List<String> RELEASES = List.of("ebb6afad", "33288d1e");
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path RELEASED = Path.of(System.getProperty("compat.dir",
+    private static final Path KEPT = Path.of(System.getProperty("compat.dir",
             ROOT.resolveSibling("shared/compat").toString()));
+    private static final int NAME_LENGTH = 8;
+    /** The libraries in a distribution, without the generated classes: each new field of a message adds methods to an interface. */
+    private static final Pattern LIBRARY = Pattern
+            .compile("jangada-(?!cli|conformance|etcd-api).*");
+
+    /** The released commits, oldest first. */
+    static List<String> releases() throws IOException {
+        return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.split(" ", 2)[0]).toList();
+    }
 
     @ParameterizedTest
-    @FieldSource("RELEASES")
-    void nothingReleasedIsGoneOrChanged(String release, @TempDir Path directory)
+    @MethodSource("releases")
+    void nothingInTheKeptJarsIsGoneOrChanged(String release, @TempDir Path directory)
             throws IOException {
-        ApiChanges changes = since(release, directory);
+        Path folder = KEPT.resolve(release.substring(0, NAME_LENGTH));
+        assumeTrue(Files.isDirectory(folder),
+                "no released jars in " + folder + "; -Dcompat.dir names another folder");
+
+        compare(release, Jars.in(folder), directory);
+    }
+
+    /* This needs nothing outside the clone: the thorough tests of cli have built the releases before. A distribution has no test kit. */
+    @Tag("thorough")
+    @ParameterizedTest
+    @MethodSource("releases")
+    void nothingInTheBuildFromGitHistoryIsGoneOrChanged(String release, @TempDir Path directory)
+            throws IOException {
+        Path folder = builtReleases().resolve(release).resolve("lib");
+        assumeTrue(Files.isDirectory(folder), "the tests of cli have not built " + folder);
+
+        compare(release,
+                new Jars(Jars.in(folder).files().stream()
+                        .filter(jar -> LIBRARY.matcher(String.valueOf(jar.getFileName())).matches())
+                        .toList()),
+                directory);
+    }
+
+    /** The cache of cli's {@code Release}. */
+    private static Path builtReleases() {
+        String caches = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        Path usual = caches.isEmpty()
+                ? Path.of(System.getProperty("user.home"), ".cache")
+                : Path.of(caches);
+        return Path.of(System.getProperty("jangada.releases",
+                usual.resolve("jangada/releases").toString()));
+    }
+
+    /* Where two releases differ, a type cannot have both shapes. It keeps that of the last release, and the page tells the users of the
+     * earlier one. */
+    private static void compare(String release, Jars jars, Path directory) throws IOException {
+        ApiChanges changes = new ApiChanges(jars, Jars.present(directory));
 
         assertThat(changes.typeCount()).isGreaterThan(300);
         assertThat(changes.breaks()).isEmpty();
-    }
-
-    /* Where two releases differ, a type cannot have both shapes. It keeps the later one. */
-    @Test
-    void enumsRecordsAndSealedTypesAreAsInTheLastRelease(@TempDir Path directory)
-            throws IOException {
-        assertThat(since(RELEASES.getLast(), directory).reshapedTypes())
-                .as("changes that break a complete switch or a record pattern").isEmpty();
-    }
-
-    private static ApiChanges since(String release, Path directory) throws IOException {
-        Path folder = RELEASED.resolve(release);
-        assumeTrue(Files.isDirectory(folder),
-                "no released jars in " + folder + "; -Dcompat.dir names another folder");
-        return new ApiChanges(Jars.in(folder), Jars.present(directory));
+        if (release.equals(releases().getLast())) {
+            assertThat(changes.reshapedTypes())
+                    .as("changes that break a complete switch or a record pattern").isEmpty();
+        } else {
+            String page = Files.readString(ROOT.resolve("docs/upgrading.md"));
+            assertThat(changes.reshapedTypes().keySet()).allSatisfy(type -> assertThat(page)
+                    .contains("`" + type.replaceFirst(".*\\.", "").replace('$', '.') + "`"));
+        }
     }
 }
