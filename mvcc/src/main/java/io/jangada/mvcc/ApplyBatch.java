@@ -127,6 +127,11 @@ public final class ApplyBatch {
         return reads().leaseKeys(id);
     }
 
+    /** The same keys, for a lease whose keys may not fit into memory. The batch must not change while the caller iterates. */
+    public Iterable<ByteString> leaseKeysByPage(long id) {
+        return reads().leaseKeysByPage(id);
+    }
+
     /**
      * Makes all changes visible in one atomic step, and notifies the store's listener.
      *

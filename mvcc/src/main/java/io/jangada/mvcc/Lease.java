@@ -17,15 +17,27 @@ public record Lease(long id, long ttlSeconds) {
 
     private static final int ID = 1;
     private static final int TTL = 2;
+    private static final int GRANT_INDEX = 15;
 
     /** Encodes this as {@code leasepb.Lease}. */
     ByteString encode() {
+        return encode(0);
+    }
+
+    /** The same, with a field of our own for {@code grantIndex} unless that is 0. */
+    ByteString encode(long grantIndex) {
         byte[] bytes = new byte[CodedOutputStream.computeInt64Size(ID, id)
-                + CodedOutputStream.computeInt64Size(TTL, ttlSeconds)];
+                + CodedOutputStream.computeInt64Size(TTL, ttlSeconds)
+                + (grantIndex == 0
+                        ? 0
+                        : CodedOutputStream.computeInt64Size(GRANT_INDEX, grantIndex))];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
             out.writeInt64(ID, id);
             out.writeInt64(TTL, ttlSeconds);
+            if (grantIndex != 0) {
+                out.writeInt64(GRANT_INDEX, grantIndex);
+            }
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
             throw new IllegalStateException("encoding into an array of the right size", impossible);
@@ -34,18 +46,27 @@ public record Lease(long id, long ttlSeconds) {
     }
 
     static Lease decode(ByteString bytes) {
+        long[] numbers = numbers(bytes);
+        return new Lease(numbers[ID], numbers[TTL]);
+    }
+
+    static long grantIndex(ByteString bytes) {
+        return numbers(bytes)[GRANT_INDEX];
+    }
+
+    private static long[] numbers(ByteString bytes) {
         CodedInputStream in = bytes.newCodedInput();
-        long[] numbers = new long[TTL + 1];
+        long[] numbers = new long[GRANT_INDEX + 1];
         try {
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 switch (tag >>> 3) {
-                    case ID, TTL -> numbers[tag >>> 3] = in.readInt64();
+                    case ID, TTL, GRANT_INDEX -> numbers[tag >>> 3] = in.readInt64();
                     default -> in.skipField(tag);
                 }
             }
         } catch (IOException malformed) {
             throw new CorruptStoreException("lease of " + bytes.size() + " bytes", malformed);
         }
-        return new Lease(numbers[ID], numbers[TTL]);
+        return numbers;
     }
 }

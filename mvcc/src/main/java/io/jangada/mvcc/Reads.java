@@ -257,19 +257,13 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
     }
 
     List<ByteString> leaseKeys(long id) {
-        return leaseKeys(id, Integer.MAX_VALUE);
+        List<ByteString> keys = new ArrayList<>();
+        leaseKeysByPage(id).forEach(keys::add);
+        return keys;
     }
 
-    /** The first {@code max} keys that are attached to the lease. */
-    List<ByteString> leaseKeys(long id, int max) {
-        ByteString prefix = Rows.number(id);
-        List<ByteString> keys = new ArrayList<>();
-        try (Cursor rows = reader.cursor(Table.LEASE_KEYS, prefix, ByteOrder.prefixEnd(prefix))) {
-            for (; rows.isValid() && keys.size() < max; rows.next()) {
-                keys.add(Rows.keyOfLeaseKey(rows.key()));
-            }
-        }
-        return keys;
+    Iterable<ByteString> leaseKeysByPage(long id) {
+        return () -> new LeaseKeys(reader, id);
     }
 
     Optional<ByteString> meta(ByteString name) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,13 +180,29 @@ public final class WriteTxn {
      * @throws IllegalArgumentException if the ID is 0
      */
     public void grantLease(long id, long ttlSeconds) {
+        grantLease(id, ttlSeconds, 0);
+    }
+
+    /**
+     * Like {@link #grantLease(long, long)}, and stores {@code grantIndex} with the lease.
+     *
+     * @param grantIndex tells this lease from others with the same ID, such as the index of its
+     *     log entry
+     */
+    public void grantLease(long id, long ttlSeconds, long grantIndex) {
         if (id == 0) {
             throw new IllegalArgumentException("lease id 0");
         }
         if (reads().lease(id).isPresent()) {
             throw new LeaseExistsException(id);
         }
-        changes.put(Table.LEASE, Rows.number(id), new Lease(id, ttlSeconds).encode());
+        changes.put(Table.LEASE, Rows.number(id), new Lease(id, ttlSeconds).encode(grantIndex));
+    }
+
+    /** The grant index of the lease {@code id}; 0 if it has none, or there is no such lease. */
+    public long leaseGrantIndex(long id) {
+        checkLive();
+        return reader.get(Table.LEASE, Rows.number(id)).map(Lease::grantIndex).orElse(0L);
     }
 
     /**
@@ -205,19 +222,36 @@ public final class WriteTxn {
      * @throws LeaseNotFoundException if there is no such lease
      */
     public boolean revokeLease(long id, int keysMax) {
+        int eventsBefore = events.size();
+        return revokeLease(id, key -> events.size() - eventsBefore < keysMax);
+    }
+
+    /**
+     * Like {@link #revokeLease(long)}, but this stops at the first key that {@code mayDelete}
+     * refuses, and keeps the lease with that key and the later ones.
+     *
+     * @return whether the lease has ended
+     * @throws LeaseNotFoundException if there is no such lease
+     */
+    public boolean revokeLease(long id, Predicate<ByteString> mayDelete) {
         requireLease(id);
-        List<ByteString> keys = reads().leaseKeys(id, keysMax);
-        for (ByteString key : keys) {
+        Batch deletions = new Batch(); // Separate, as in deleteRange.
+        boolean ends = true;
+        for (ByteString key : reads().leaseKeysByPage(id)) {
+            if (!mayDelete.test(key)) {
+                ends = false;
+                break;
+            }
             delete(reads().present(key, eventBytes < EVENT_BYTES_MAX)
                     .orElseThrow(() -> new CorruptStoreException(
                             "lease " + Long.toHexString(id) + " names a key that is not there")),
-                    changes);
+                    deletions);
         }
-        if (keys.size() == keysMax && !reads().leaseKeys(id, 1).isEmpty()) {
-            return false;
+        changes.add(deletions);
+        if (ends) {
+            changes.delete(Table.LEASE, Rows.number(id));
         }
-        changes.delete(Table.LEASE, Rows.number(id));
-        return true;
+        return ends;
     }
 
     /** The lease {@code id}, with this transaction's writes. */
