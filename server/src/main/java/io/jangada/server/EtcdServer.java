@@ -1,10 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
+
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.api.membership.Attributes;
-import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.api.membership.Member;
 import io.jangada.api.membership.RaftAttributes;
 import io.jangada.mvcc.MvccStore;
@@ -30,6 +29,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.TimedMachine;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.JwtTokens;
@@ -51,6 +51,9 @@ import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
 import io.jangada.server.http.WarmUp;
+import io.jangada.server.internal.EmptyState;
+import io.jangada.server.internal.FirstVersion;
+import io.jangada.server.internal.Publisher;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
@@ -60,6 +63,8 @@ import io.jangada.server.metrics.TimedBackend;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.FileDisk;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -90,7 +95,6 @@ public final class EtcdServer implements AutoCloseable {
     static final long GROUP = 1;
     private static final int QUOTA_STEPS = 32;
     private static final long SIZE_STEP_BYTES_MIN = 4 << 10;
-    private static final long PUBLISH_RETRY_NANOS = Duration.ofMillis(500).toNanos();
     /** How long a member that was asked to stop waits for its files. */
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
     /** The same for a member that stops by itself: nobody waits for it, but its owner will start it again. */
@@ -266,6 +270,9 @@ public final class EtcdServer implements AutoCloseable {
         });
         own(store);
         refuseIfRemoved(store, identity.memberId());
+        EmptyState.begin(store, new FileDisk(), config.walDir(),
+                new WalIdentity(identity.clusterId(), identity.memberId()),
+                quarantine.step() != Quarantine.Step.NONE);
         Map<Long, List<String>> peerUrls = repair.peerUrls();
         RaftHost host = repair.open(RaftHost
                 .builder(identity.clusterId(), identity.memberId(), directory)
@@ -306,6 +313,8 @@ public final class EtcdServer implements AutoCloseable {
                 .start(config.autoCompaction());
         new VoterPromotion(started).start();
         new ClusterVersion(started, () -> host.lowestVersion(GROUP), host::version).start();
+        FirstVersion first = new FirstVersion(started, Applier.VERSION, host::version);
+        first.start();
         corruption.start(started);
         LeaderDesk desk = new LeaderDesk(started, leases,
                 new ClusterChanges(started, host.network()::isConnected));
@@ -323,13 +332,13 @@ public final class EtcdServer implements AutoCloseable {
         if (config.corruption().initialCheck()) {
             corruption.checkInitially(started, isSound -> {
                 if (isSound) {
-                    serve(parts, hub);
+                    serve(parts, hub, first);
                 } else {
                     repair.refused();
                 }
             });
         } else {
-            serve(parts, hub);
+            serve(parts, hub, first);
         }
     }
 
@@ -388,35 +397,37 @@ public final class EtcdServer implements AutoCloseable {
         return present == null ? 0 : present.status().applied();
     }
 
-    private void serve(ClientServices.Parts parts, WatchHub hub) {
+    private void serve(ClientServices.Parts parts, WatchHub hub, FirstVersion first) {
         ClientServices services = new ClientServices(parts, loop, hub, watchLoop, clientLoops,
                 loops.clock());
         own(services);
         metrics.attach(hub, services::watchStreamCount);
         metrics.attach(services.services());
-        openOnceCaughtUp(parts.member(), () -> {
+        openOnceCaughtUp(parts.member(), first, () -> {
             registry.open(services.services(), services.guards());
             console.serve(services.access(), parts.peers());
-            publish(parts.member());
+            new Publisher(parts.member(), EntryMemory.ofProcess(), this::published).start();
         });
     }
 
     /* Before that, the state is older than what clients have already seen. It may lack users, or even this member's own entry. And
      * proposals from this time might be applied by a snapshot, and then nobody answers them. */
-    private void openOnceCaughtUp(LocalMember started, Runnable opening) {
-        started.readIndex(() -> loop.execute(opening), refusal -> {
+    private void openOnceCaughtUp(LocalMember started, FirstVersion first, Runnable opening) {
+        Runnable again = () -> loop.schedule(() -> openWithoutLeader(started, first, opening),
+                MEMBER_LOOK_NANOS);
+        started.readIndex(() -> loop.execute(() -> first.await(opening, again)), refusal -> {
             if (refusal != EtcdError.STOPPED) {
-                loop.schedule(() -> openWithoutLeader(started, opening), MEMBER_LOOK_NANOS);
+                again.run();
             }
         });
     }
 
     /* Without a leader, there may be nothing newer to wait for. But a member that has never served has nothing to show. */
-    private void openWithoutLeader(LocalMember started, Runnable opening) {
+    private void openWithoutLeader(LocalMember started, FirstVersion first, Runnable opening) {
         if (started.status().leader() == 0 && started.hasPublished()) {
             opening.run();
         } else {
-            openOnceCaughtUp(started, opening);
+            openOnceCaughtUp(started, first, opening);
         }
     }
 
@@ -443,30 +454,12 @@ public final class EtcdServer implements AutoCloseable {
                 });
     }
 
-    /* Repeats this until it succeeds: only the log tells the other members where this one serves clients. */
-    private void publish(LocalMember started) {
-        Attributes attributes = Attributes.newBuilder().setName(config.name())
-                .addAllClientUrls(
-                        config.advertiseClientUrls().stream().map(ServerUrl::text).toList())
-                .build();
-        started.propose(Caller.MEMBER, InternalRaftRequest.newBuilder()
-                .setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
-                        .setMemberID(started.memberId()).setMemberAttributes(attributes))
-                .build(), new LocalMember.Answer() {
-                    @Override
-                    public void done(MessageLite response, long revision) {
-                        if (ports != null) {
-                            ports.logServing();
-                        }
-                        LOGGER.info("ready to serve client requests");
-                        ending.served();
-                    }
-
-                    @Override
-                    public void failed(EtcdError error) {
-                        loop.schedule(() -> publish(started), PUBLISH_RETRY_NANOS);
-                    }
-                });
+    private void published() {
+        if (ports != null) {
+            ports.logServing();
+        }
+        LOGGER.info("ready to serve client requests");
+        ending.served();
     }
 
     /** The member that is served; empty before it has started. Any thread. */

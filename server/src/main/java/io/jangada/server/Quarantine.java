@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * step       recorded when                        a start sets aside  next step
  * DAMAGED    the state cannot be read             the state           REBUILDS
- * LEFT       the others went on without this one  state and log       REBUILDS
+ * LEFT       the others went on without this one, state and log       REBUILDS
+ *            or only a snapshot can help
  * DIFFERS    the state differs from the others'   state and log       UNPROVEN
  * REBUILDS                                                            NONE, at a start whose state has this member
  * UNPROVEN                                                            NONE, once the hash equals the others'

@@ -3,6 +3,7 @@ package io.jangada.server;
 
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.raftnode.LeftBehindException;
+import io.jangada.server.apply.internal.UnknownVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,12 @@ public final class RebuildNeededException extends Exception {
                 " was left behind by the other members, since its data"
                         + " directory was emptied, or is an older copy" + OTHERS,
                 found);
+    }
+
+    /** {@code memberId} began with an empty state, and cannot apply its log as the others did, as {@code found} reports. */
+    static RebuildNeededException needsSnapshot(long memberId, UnknownVersionException found) {
+        return new RebuildNeededException(memberId,
+                " needs a snapshot (" + found.getMessage() + ")" + OTHERS, found);
     }
 
     /** {@code memberId} cannot read its state, for the reason in {@code found}. */

@@ -12,6 +12,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.server.Quarantine.Step;
 import io.jangada.server.apply.Members;
+import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.wal.WalCorruptException;
 import java.io.IOException;
@@ -180,6 +181,11 @@ final class StateRepair {
 
     /** The group has stopped with {@code failure}. Node loop; blocks while it records the repair. */
     void stopped(Throwable failure) {
+        if (failure instanceof UnknownVersionException unknown && peerUrls().size() > 1) {
+            restart(Step.LEFT, peerUrls(),
+                    RebuildNeededException.needsSnapshot(identity.memberId(), unknown));
+            return;
+        }
         if (!(failure instanceof LeftBehindException left)
                 || left.leader().addresses().isEmpty()) {
             ending.failed(failure);

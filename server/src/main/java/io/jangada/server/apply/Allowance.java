@@ -11,8 +11,8 @@ import io.jangada.server.error.EtcdError;
  */
 public final class Allowance {
     /**
-     * The limit for one log entry while it is applied. All members must refuse the same entries: to change the limit, raise
-     * {@link Applier#VERSION}.
+     * The limit for one log entry while it is applied, however much memory the members have. All members must refuse the same entries: to
+     * change the limit, raise {@link Applier#VERSION}.
      */
     public static final long ENTRY_BYTES_MAX = 256L << 20;
     /** The estimated overhead of a key-value besides its bytes: objects, and its place in the answer. */
@@ -26,6 +26,8 @@ public final class Allowance {
 
     private final EtcdError refusal;
     private long leftBytes;
+    /** What is left for key-values that stay in memory until the request ends. Compared ones do not. */
+    private long leftHeldBytes;
     private long takenBytes;
 
     /**
@@ -34,7 +36,13 @@ public final class Allowance {
      * @param refusal the error of a request that needs more
      */
     public Allowance(long bytes, EtcdError refusal) {
+        this(bytes, bytes, refusal);
+    }
+
+    /** An allowance of {@code bytes}, of which at most {@code heldBytes} stay in memory. */
+    Allowance(long bytes, long heldBytes, EtcdError refusal) {
         this.leftBytes = bytes;
+        this.leftHeldBytes = heldBytes;
         this.refusal = refusal;
     }
 
@@ -46,11 +54,6 @@ public final class Allowance {
     /** The estimated memory for {@code count} key-values whose encodings have {@code encodedBytes} in total. */
     public static long bytes(long count, long encodedBytes) {
         return count * KEY_VALUE_BYTES + COPIES * encodedBytes;
-    }
-
-    /** The estimated memory for a key-value that is only compared and not returned: a single copy of it. */
-    static long comparedBytes(KeyValue compared) {
-        return (long) KEY_VALUE_BYTES + compared.encodedBytes();
     }
 
     /**
@@ -67,7 +70,7 @@ public final class Allowance {
      * @throws RequestRejected if fewer are left
      */
     void require(long bytes) {
-        if (bytes > leftBytes) {
+        if (bytes > Math.min(leftBytes, leftHeldBytes)) {
             throw new RequestRejected(refusal);
         }
     }
@@ -79,6 +82,21 @@ public final class Allowance {
      */
     public void take(long bytes) {
         require(bytes);
+        leftBytes -= bytes;
+        leftHeldBytes -= bytes;
+        takenBytes += bytes;
+    }
+
+    /**
+     * Uses a single copy of a key-value that is only compared.
+     *
+     * @throws RequestRejected if less is left
+     */
+    void takeCompared(KeyValue compared) {
+        long bytes = (long) KEY_VALUE_BYTES + compared.encodedBytes();
+        if (bytes > leftBytes) {
+            throw new RequestRejected(refusal);
+        }
         leftBytes -= bytes;
         takenBytes += bytes;
     }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.apply;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -15,7 +14,6 @@ import io.jangada.api.etcd.CorruptCheck;
 import io.jangada.api.etcd.CorruptReport;
 import io.jangada.api.etcd.EmptyResponse;
 import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrantResponse;
 import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.RequestHeader;
@@ -44,6 +42,8 @@ import io.jangada.raftnode.Command;
 import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.server.apply.internal.AppliedRecord;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.AuthOutcome;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
@@ -67,22 +67,12 @@ public final class Applier implements StateMachine<ApplyResult> {
      * The newest version of commands and state that this program knows. A release raises it by one if it applies an entry differently, adds
      * an entry, or changes the stored state so that the release before cannot read it (ADR 11).
      */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
     /**
-     * From this version of the state on, an {@link Allowance} limits each entry, and one entry deletes at most {@link #REVOKED_KEYS_MAX}
-     * keys of a lease.
-     */
-    private static final int ALLOWANCE_VERSION = 2;
-    private static final int REVOKED_KEYS_MAX = 100_000;
-    /** The maximum depth of nested messages in the first version of the state: protobuf's default. */
-    private static final int FIRST_DEPTH_MAX = 100;
-    /**
-     * The maximum depth of nested messages from {@link #ALLOWANCE_VERSION} on. Each nested transaction adds two levels. So transactions can
-     * be nested as deeply as in etcd, and a thread's stack still suffices.
+     * The maximum depth of nested messages from version 2 on. Each nested transaction adds two levels. So transactions can be nested as
+     * deeply as in etcd, and a thread's stack still suffices.
      */
     public static final int DEPTH_MAX = 300;
-    static final ByteString APPLIED = ByteString.copyFromUtf8("applied");
-    private static final long LEASE_TTL_SECONDS_MAX = 9_000_000_000L;
     private static final int SMALL_COMMAND_BYTES = 4 << 10;
     private static final int COMMAND_BYTES_KEPT = 128 << 10;
     /** The limit for events and answers that wait in memory until their batch becomes visible. The entry that reaches it ends the batch. */
@@ -93,8 +83,9 @@ public final class Applier implements StateMachine<ApplyResult> {
     private final ApplyObserver observer;
     private final AuthStore auth;
     private final int versionMax;
-    /** The version of the state. Only an entry can raise it. */
-    private int version = AppliedRecord.FIRST_VERSION;
+    /** Only an entry changes them: it raises the version, or changes the members. */
+    private ApplyRules rules = new ApplyRules(AppliedRecord.DEFAULT_VERSION,
+            Allowance.ENTRY_BYTES_MAX);
     private AppliedState applied = AppliedState.NONE;
     /** Whether a NOSPACE alarm is raised. A copy of what the store has, since each put checks it. */
     private boolean isFull;
@@ -146,13 +137,15 @@ public final class Applier implements StateMachine<ApplyResult> {
 
     /** The term, index and membership up to which the log is applied in {@code view}. */
     public static AppliedState applied(ReadView view) {
-        return view.meta(APPLIED).map(AppliedRecord::decode).orElse(AppliedState.NONE);
+        return view.meta(AppliedRecord.NAME).map(AppliedRecord::decode).orElse(AppliedState.NONE);
     }
 
-    /** The version of the state in {@code view}. Members do not yet propose commands that need a later version. */
+    /**
+     * The version of the state in {@code view}; 1 while the log has not said it. Members do not yet propose commands that need a later
+     * version.
+     */
     public static int version(ReadView view) {
-        return view.meta(APPLIED).map(AppliedRecord::version)
-                .orElse(AppliedRecord.FIRST_VERSION);
+        return Math.max(1, AppliedRecord.version(view));
     }
 
     /**
@@ -177,24 +170,29 @@ public final class Applier implements StateMachine<ApplyResult> {
 
     @Override
     public AppliedState recover() {
-        applied = store.meta(APPLIED).map(AppliedRecord::decode).orElse(AppliedState.NONE);
+        applied = store.meta(AppliedRecord.NAME).map(AppliedRecord::decode)
+                .orElse(AppliedState.NONE);
         recoverFromStore();
         return applied;
     }
 
     private void recoverFromStore() {
         try (ReadView view = store.view()) {
-            version = version(view);
-            checkVersion("the state");
+            rules = rules("the state", AppliedRecord.version(view), Members.all(view));
             auth.recover(view);
             observer.alarms(cacheAlarms(Members.alarms(view)));
         }
     }
 
-    private void checkVersion(String what) {
+    private ApplyRules rules(String what, int version, List<Member> members) {
         if (version > versionMax) {
             throw new NewerVersionException(what, version, versionMax);
         }
+        return new ApplyRules(version, EntryMemory.ofSmallest(members));
+    }
+
+    private void membersChanged(ApplyBatch batch) {
+        rules = new ApplyRules(rules.version(), EntryMemory.ofSmallest(Members.all(batch)));
     }
 
     private List<AlarmMember> cacheAlarms(List<AlarmMember> raised) {
@@ -207,6 +205,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     public void initialize(AppliedState first) {
         ApplyBatch batch = store.beginBatch();
         initialMembers.forEach(member -> Members.put(batch, member));
+        membersChanged(batch);
         commit(batch, first);
     }
 
@@ -218,7 +217,6 @@ public final class Applier implements StateMachine<ApplyResult> {
         long answerBytes = 0;
         endsBatch = false;
         while (results.size() < commands.size() && !endsBatch) {
-            allowance = allowance();
             ApplyResult result = apply(batch, commands.get(results.size()), effects);
             results.add(result);
             answerBytes += result.bytes() + allowance.takenBytes();
@@ -230,40 +228,41 @@ public final class Applier implements StateMachine<ApplyResult> {
         return results;
     }
 
-    private Allowance allowance() {
-        return version >= ALLOWANCE_VERSION
-                ? new Allowance(Allowance.ENTRY_BYTES_MAX, EtcdError.REQUEST_TOO_LARGE)
-                : Allowance.unlimited();
-    }
-
     private void commit(ApplyBatch batch, AppliedState state) {
-        batch.putMeta(APPLIED, AppliedRecord.encode(state, version));
+        batch.putMeta(AppliedRecord.NAME, AppliedRecord.encode(state, rules.version()));
         auth.publish(); // Before the commit: new data must not be readable by old permissions.
         batch.commit();
         applied = state;
     }
 
     private ApplyResult apply(ApplyBatch batch, Command command, List<Runnable> effects) {
+        EntryId entry = command.id();
         try {
             InternalRaftRequest request = parse(command.data());
+            allowance = rules.allowance(request);
             long term = request.getHeader().getTerm();
-            if (term != 0 && term != command.id().term()) {
+            if (term != 0 && term != entry.term()) {
                 return new ApplyResult.Rejected(EtcdError.LEADER_CHANGED);
             }
-            auth.refusal(batch, request, version).ifPresent(refusal -> {
+            rules.refusal(auth, batch, request, entry).ifPresent(refusal -> {
                 throw new RequestRejected(refusal);
             });
-            MessageLite response = auth.apply(batch, request, command.id().index(), effects)
+            MessageLite response = auth.apply(batch, request, entry.index(), effects)
                     .map(Applier::response)
-                    .orElseGet(() -> request.getHeader().getFromEtcd()
-                            ? dispatchAsEtcd(batch, command.id(), request, effects)
-                            : dispatch(batch, command.id(), request, effects));
+                    .orElseGet(() -> dispatch(batch, entry,
+                            request.getHeader().getFromEtcd() ? Unanswered.of(request) : request,
+                            effects));
             return new ApplyResult.Done(response, batch.revision());
         } catch (RequestRejected rejected) {
+            if (rejected.error() == EtcdError.REQUEST_TOO_LARGE) {
+                rules.requireKnown(entry);
+            }
             return new ApplyResult.Rejected(rejected.error());
         } catch (MvccException refused) {
             return new ApplyResult.Rejected(error(refused));
         } catch (InvalidProtocolBufferException malformed) {
+            rules.requireKnown(entry); // It may be too deep for version 1 only.
+            allowance = Allowance.unlimited();
             return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
         }
     }
@@ -277,8 +276,7 @@ public final class Applier implements StateMachine<ApplyResult> {
         }
         data.copyTo(bytes, 0);
         CodedInputStream in = CodedInputStream.newInstance(bytes, 0, data.size());
-        int ignored = in.setRecursionLimit(
-                version >= ALLOWANCE_VERSION ? DEPTH_MAX : FIRST_DEPTH_MAX);
+        int ignored = in.setRecursionLimit(rules.depthMax());
         InternalRaftRequest request = InternalRaftRequest.parser().parseFrom(in);
         in.checkLastTagWas(0);
         return request;
@@ -299,13 +297,6 @@ public final class Applier implements StateMachine<ApplyResult> {
             case LeaseNotFoundException ignored -> EtcdError.LEASE_NOT_FOUND;
             case LeaseExistsException ignored -> EtcdError.LEASE_EXISTS;
         };
-    }
-
-    /* etcd has no limit for one entry. The import has checked that the heap suffices. */
-    private MessageLite dispatchAsEtcd(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
-            List<Runnable> effects) {
-        allowance = Allowance.unlimited();
-        return dispatch(batch, entry, Unanswered.of(request), effects);
     }
 
     private MessageLite dispatch(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
@@ -331,14 +322,10 @@ public final class Applier implements StateMachine<ApplyResult> {
         }
         if (request.hasLeaseGrant()) {
             rejectWhenFull();
-            return grant(batch, request.getLeaseGrant(), effects);
+            return grant(batch, entry, request, effects);
         }
         if (request.hasLeaseRevoke()) {
-            long id = request.getLeaseRevoke().getID();
-            if (inTxn(batch, txn -> txn.revokeLease(id, revokedKeysMax(request)))) {
-                effects.add(() -> observer.leaseRevoked(id));
-            }
-            return LeaseRevokeResponse.getDefaultInstance();
+            return revoke(batch, entry, request, effects);
         }
         if (request.hasAlarm()) {
             return alarm(batch, request.getAlarm(), request.getHeader(), effects);
@@ -352,11 +339,13 @@ public final class Applier implements StateMachine<ApplyResult> {
         if (request.hasClusterMemberAttrSet()) {
             ClusterMemberAttrSetRequest set = request.getClusterMemberAttrSet();
             Members.publish(batch, set.getMemberID(), set.getMemberAttributes());
+            membersChanged(batch);
             return EmptyResponse.getDefaultInstance();
         }
         if (request.hasVersionRaise()) {
-            version = Math.max(version, request.getVersionRaise().getVersion());
-            checkVersion("entry " + entry);
+            rules = rules("entry " + entry,
+                    Math.max(rules.version(), request.getVersionRaise().getVersion()),
+                    Members.all(batch));
             return EmptyResponse.getDefaultInstance();
         }
         throw new RequestRejected(EtcdError.NOT_CAPABLE);
@@ -385,13 +374,6 @@ public final class Applier implements StateMachine<ApplyResult> {
         return result;
     }
 
-    /* If a lease has more keys than that, its revocation is proposed again until the lease is gone. */
-    private int revokedKeysMax(InternalRaftRequest request) {
-        return version >= ALLOWANCE_VERSION && !request.getHeader().getFromEtcd()
-                ? REVOKED_KEYS_MAX
-                : Integer.MAX_VALUE;
-    }
-
     private void rejectWhenFull() {
         if (isFull) {
             throw new RequestRejected(EtcdError.NO_SPACE);
@@ -416,22 +398,22 @@ public final class Applier implements StateMachine<ApplyResult> {
         return CompactionResponse.getDefaultInstance();
     }
 
-    private LeaseGrantResponse grant(ApplyBatch batch, LeaseGrantRequest request,
+    private LeaseGrantResponse grant(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
             List<Runnable> effects) {
-        long id = request.getID();
-        long ttlSeconds = request.getTTL();
-        if (id == 0) {
-            throw new RequestRejected(EtcdError.LEASE_NOT_FOUND);
+        LeaseGrantResponse granted = inTxn(batch, txn -> new LeaseApplier(txn, rules, entry)
+                .grant(request.getLeaseGrant(), request.getHeader().getFromEtcd()));
+        effects.add(() -> observer.leaseGranted(granted.getID(), granted.getTTL()));
+        return granted;
+    }
+
+    private MessageLite revoke(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
+            List<Runnable> effects) {
+        MessageLite result = inTxn(batch,
+                txn -> new LeaseApplier(txn, rules, entry).revoke(request));
+        if (result instanceof LeaseRevokeResponse) {
+            effects.add(() -> observer.leaseRevoked(request.getLeaseRevoke().getID()));
         }
-        if (ttlSeconds > LEASE_TTL_SECONDS_MAX) {
-            throw new RequestRejected(EtcdError.LEASE_TTL_TOO_LARGE);
-        }
-        inTxn(batch, txn -> {
-            txn.grantLease(id, ttlSeconds);
-            return id;
-        });
-        effects.add(() -> observer.leaseGranted(id, ttlSeconds));
-        return LeaseGrantResponse.newBuilder().setID(id).setTTL(ttlSeconds).build();
+        return result;
     }
 
     private MessageLite check(ApplyBatch batch, long index, CorruptCheck check,
@@ -512,6 +494,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
         ApplyBatch batch = store.beginBatch();
         MemberChanges.apply(batch, change, result);
+        membersChanged(batch);
         List<AlarmMember> raised = cacheAlarms(Members.alarms(batch));
         commit(batch, new AppliedState(id, result));
         observer.alarms(raised);

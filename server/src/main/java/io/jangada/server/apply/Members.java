@@ -29,11 +29,11 @@ public final class Members {
 
     /** All members, by ascending unsigned ID. */
     public static List<Member> all(ReadView view) {
-        List<Member> members = new ArrayList<>();
-        for (ByteString stored : view.metaByPrefix(MEMBER).values()) {
-            members.add(decode(stored));
-        }
-        return List.copyOf(members);
+        return view.metaByPrefix(MEMBER).values().stream().map(Members::decode).toList();
+    }
+
+    static List<Member> all(ApplyBatch batch) {
+        return batch.metaByPrefix(MEMBER).values().stream().map(Members::decode).toList();
     }
 
     /** The member with this ID. */

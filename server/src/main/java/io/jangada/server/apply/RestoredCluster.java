@@ -4,11 +4,14 @@ package io.jangada.server.apply;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.HistoryImport;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.server.apply.internal.AppliedRecord;
 import java.util.List;
 import java.util.Set;
 
 /** Writes the members and the applied index of a new cluster into a store that is restored from a backup. Stateless. */
 public final class RestoredCluster {
+    private static final int ETCD_ENTRIES_VERSION = 3;
+
     private RestoredCluster() {}
 
     /**
@@ -18,18 +21,23 @@ public final class RestoredCluster {
      * @param members the same on all members
      */
     public static void write(HistoryImport into, AppliedState at, List<Member> members) {
-        write(into, at, members, Set.of());
+        write(into, at, members, AppliedRecord.DEFAULT_VERSION);
     }
 
     /**
-     * The same for a cluster that continues under its old ID.
+     * The same for a cluster that continues under its old ID, with etcd's log. The state has a version that knows etcd's entries.
      *
      * @param removed IDs of members that were removed from it
      */
     public static void write(HistoryImport into, AppliedState at, List<Member> members,
             Set<Long> removed) {
-        members.forEach(member -> Members.put(into, member));
         removed.forEach(id -> Members.putRemoved(into, id));
-        into.putMeta(Applier.APPLIED, AppliedRecord.encode(at, AppliedRecord.FIRST_VERSION));
+        write(into, at, members, ETCD_ENTRIES_VERSION);
+    }
+
+    private static void write(HistoryImport into, AppliedState at, List<Member> members,
+            int version) {
+        members.forEach(member -> Members.put(into, member));
+        into.putMeta(AppliedRecord.NAME, AppliedRecord.encode(at, version));
     }
 }

@@ -133,7 +133,7 @@ public record TxnReader(RangeReader.Source source, long revision, long compactRe
         KeyRange range = new KeyRange(compare.getKey(), compare.getRangeEnd());
         return RangeReader.allMatch(source, range, looked, kv -> {
             if (!range.isSingle()) { // Bounds the time: all other writes wait until the whole range is read.
-                allowance.take(Allowance.comparedBytes(kv));
+                allowance.takeCompared(kv);
             }
             return holds(compare, kv);
         })

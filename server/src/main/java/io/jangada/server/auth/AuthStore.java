@@ -121,8 +121,8 @@ public final class AuthStore {
         Caller caller = Caller.of(request.getHeader());
         Need need = EntryRules.need(request);
         return version >= DECISION_VERSION
-                ? Decision.refusal(working, caller, need, batch::leaseKeys)
-                : FirstDecision.refusal(working, caller, need, batch::leaseKeys);
+                ? Decision.refusal(working, caller, need, batch::leaseKeysByPage)
+                : FirstDecision.refusal(working, caller, need, batch::leaseKeysByPage);
     }
 
     /**

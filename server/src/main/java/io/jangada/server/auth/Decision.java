@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 
 /** Decides whether a caller has the permissions that a request needs. Pure: all members decide the same for an entry. */
 final class Decision {
@@ -16,7 +17,7 @@ final class Decision {
     @FunctionalInterface
     interface LeaseKeys {
         /** The keys attached to the lease {@code id}; empty if it does not exist. */
-        List<ByteString> of(long id);
+        Iterable<ByteString> of(long id);
     }
 
     /** The error if the caller lacks the permission; empty if the request is permitted. */
@@ -78,13 +79,13 @@ final class Decision {
     /* Leases outlive changes of users and roles. So only the permissions for their keys count, not the revision (etcd:
      * checkLeasePutsKeys). */
     private static Optional<EtcdError> requireAttached(AuthState state, Caller caller,
-            Need.Mode mode,
-            List<ByteString> keys) {
+            Need.Mode mode, Iterable<ByteString> keys) {
         Optional<EtcdError> stranger = requireName(caller);
         if (stranger.isPresent() || isRoot(state, caller)) {
             return stranger;
         }
-        return keys.stream().map(key -> requireRange(state, caller, mode, key, ByteString.EMPTY))
+        return StreamSupport.stream(keys.spliterator(), false)
+                .map(key -> requireRange(state, caller, mode, key, ByteString.EMPTY))
                 .flatMap(Optional::stream).findFirst();
     }
 

@@ -6,6 +6,7 @@ import io.jangada.server.auth.Need.KeyAccess;
 import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 
 /**
  * Checks the permissions for entries as version 1 does. It refuses more than {@link Decision}: every caller must be an existing user, and
@@ -59,7 +60,8 @@ final class FirstDecision {
             case KeyAccess.Range(var mode, var key, var end) -> grants.permits(mode, key, end);
             case KeyAccess.Attached(var mode, var key) ->
                 grants.permits(mode, key, ByteString.EMPTY);
-            case KeyAccess.OfLease(var mode, long id) -> leases.of(id).stream()
+            case KeyAccess.OfLease(var mode, long id) -> StreamSupport
+                    .stream(leases.of(id).spliterator(), false)
                     .allMatch(key -> grants.permits(mode, key, ByteString.EMPTY));
         };
     }

@@ -9,6 +9,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.function.IntSupplier;
@@ -100,10 +101,7 @@ public final class ClusterVersion {
                 new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {
-                        LOGGER.info(
-                                "all members know a newer version, and the cluster uses it from now on:"
-                                        + " no member can be downgraded below it version={}",
-                                next);
+                        FirstVersion.logRaised(next);
                     }
 
                     @Override

@@ -24,9 +24,12 @@ import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.apply.TxnReader;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.HeldRanges;
+import io.jangada.server.internal.RequestAdmission;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.RequestTrace;
 import io.netty.util.concurrent.EventExecutor;
@@ -42,9 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class KvService extends KVGrpc.KVImplBase {
     private static final long PHYSICAL_POLL_NANOS = Duration.ofMillis(10).toNanos();
-    /** The limit for the memory that this member needs to apply one entry. */
-    private static final long ENTRY_BYTES_MAX = Math.min(Allowance.ENTRY_BYTES_MAX,
-            Runtime.getRuntime().maxMemory() / 2);
+    private static final RequestAdmission ADMISSION = new RequestAdmission(EntryMemory.ofProcess());
 
     private final LocalMember member;
     private final Quota quota;
@@ -264,9 +265,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         boolean isSmall;
         boolean fits;
         try (ReadView view = member.store().view()) {
-            isSmall = HeldRanges.of(request).fit(view, PlannedCall.smallBytesMax(member),
-                    ENTRY_BYTES_MAX);
-            fits = isSmall || HeldRanges.of(withoutPrevKvs).fit(view, 0, ENTRY_BYTES_MAX);
+            isSmall = ADMISSION.admits(HeldRanges.of(request), view,
+                    PlannedCall.smallBytesMax(member));
+            fits = isSmall || admits(HeldRanges.of(withoutPrevKvs), view, 0);
         }
         if (!fits) {
             answer.failed(EtcdError.REQUEST_TOO_LARGE);
@@ -328,8 +329,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     private void proposeIfHeld(HeldRanges held, InternalRaftRequest request, Unary<?> answer) {
         long answerBytesMax = member.config().limits().responseBytesMax();
-        if (held.surelyFit(member.config().maxRequestBytes(),
-                Math.min(answerBytesMax, ENTRY_BYTES_MAX))) {
+        if (ADMISSION.surelyAdmits(held, member.config().maxRequestBytes(), answerBytesMax)) {
             member.propose(request, answer);
             return;
         }
@@ -337,7 +337,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         dispatch(member.shortReaders(), () -> {
             boolean fits;
             try (ReadView view = member.store().view()) {
-                fits = held.fit(view, answerBytesMax, ENTRY_BYTES_MAX);
+                fits = admits(held, view, answerBytesMax);
             }
             if (fits) {
                 member.propose(caller, request, answer);
@@ -345,6 +345,14 @@ public final class KvService extends KVGrpc.KVImplBase {
                 answer.failed(EtcdError.REQUEST_TOO_LARGE);
             }
         }, answer.out());
+    }
+
+    private static boolean admits(HeldRanges held, ReadView view, long answerBytesMax) {
+        boolean admits = ADMISSION.admits(held, view, answerBytesMax);
+        if (!admits) {
+            ADMISSION.logRefusal(view);
+        }
+        return admits;
     }
 
     @Override

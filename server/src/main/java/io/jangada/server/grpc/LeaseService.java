@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.InternalRaftRequest;
@@ -21,6 +20,7 @@ import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.Revocation;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
@@ -85,36 +85,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
-        revoke(Caller.current(), request,
+        Revocation.begin(member, Caller.current(), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
-    }
-
-    /* One entry deletes only a limited number of keys. If the lease has more, it still exists afterwards, and the revocation is
-     * repeated. */
-    private void revoke(Caller caller, LeaseRevokeRequest request, LocalMember.Answer answer) {
-        member.propose(caller, InternalRaftRequest.newBuilder().setLeaseRevoke(request).build(),
-                new LocalMember.Answer() {
-                    @Override
-                    public void done(MessageLite response, long revision) {
-                        if (isThere(request.getID())) {
-                            revoke(caller, request, answer);
-                        } else {
-                            answer.done(response, revision);
-                        }
-                    }
-
-                    @Override
-                    public void failed(EtcdError error) {
-                        answer.failed(error);
-                    }
-                });
-    }
-
-    private boolean isThere(long lease) {
-        try (ReadView view = member.store().view()) {
-            return view.lease(lease).isPresent();
-        }
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.jangada.server.lease;
 
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseRevokePart;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.mvcc.LeaseClock;
 import io.jangada.mvcc.ReadView;
@@ -70,21 +71,29 @@ public final class LeaseKeeper {
         } else if (!status.isLeader()) {
             clock.demote();
         }
+        long applied = status.applied();
+        loop.execute(() -> revokeExpired(of, applied)); // Behind the grants and revocations up to that index.
+        dueNanos = time.nanos() + CHECK_NANOS;
+        loop.schedule(() -> check(of), CHECK_NANOS);
+    }
+
+    /* Before such an entry is applied, a client or an earlier attempt may end the lease, and a client may grant its ID again. So the entry
+     * names the last index whose leases the clock knows. */
+    private void revokeExpired(LocalMember of, long applied) {
         for (long id : clock.expired(time.nanos(), REVOKES_PER_CHECK)) {
             var ignored = of.node()
                     .propose(Bytes.wrap(InternalRaftRequest.newBuilder()
                             .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
-                            .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id)).build()
-                            .toByteArray()))
+                            .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id))
+                            .setGrantIndexMax(applied).build().toByteArray()))
                     .thenAccept(result -> {
-                        if (result instanceof ProposalResult.Applied<ApplyResult> applied
-                                && applied.result() instanceof ApplyResult.Done) {
+                        if (result instanceof ProposalResult.Applied<ApplyResult> entry
+                                && entry.result() instanceof ApplyResult.Done done
+                                && !(done.response() instanceof LeaseRevokePart)) {
                             expirations.increment();
                         }
                     });
         }
-        dueNanos = time.nanos() + CHECK_NANOS;
-        loop.schedule(() -> check(of), CHECK_NANOS);
     }
 
     /* If the machine was suspended or overloaded, this member received no renewals in that time. Renewals that wait now take effect only

@@ -33,6 +33,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
@@ -167,7 +168,7 @@ final class ApplierAuthTest {
 
     private void goBackToTheFirstVersion() {
         ApplyBatch batch = store.beginBatch();
-        batch.putMeta(Applier.APPLIED, AppliedRecord.encode(applier.recover(), 1));
+        batch.putMeta(AppliedRecord.NAME, AppliedRecord.encode(applier.recover(), 1));
         batch.commit();
         assertThat(applier.recover().index()).isEqualTo(index);
     }

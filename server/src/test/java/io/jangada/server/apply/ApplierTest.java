@@ -39,6 +39,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.NewerVersionException;
+import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ class ApplierTest {
                 .setVersionRaise(VersionRaise.newBuilder().setVersion(Applier.VERSION + 1))
                 .build();
         assertThatThrownBy(() -> inTerm(1, raise)).isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("has version 3, but this program knows version 2");
+                .hasMessageContaining("has version 4, but this program knows version 3");
     }
 
     @Test
@@ -104,7 +105,7 @@ class ApplierTest {
         }
         assertThatThrownBy(() -> new Applier(store, List.of(), new Deaf()).recover())
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("the state has version 3");
+                .hasMessageContaining("the state has version 4");
     }
 
     /** If members refused different entries, their data would differ from then on. */
@@ -129,7 +130,7 @@ class ApplierTest {
 
     private void goBackToTheFirstVersion() {
         ApplyBatch batch = store.beginBatch();
-        batch.putMeta(Applier.APPLIED, AppliedRecord.encode(applier.recover(), 1));
+        batch.putMeta(AppliedRecord.NAME, AppliedRecord.encode(applier.recover(), 1));
         batch.commit();
         assertThat(applier.recover().index()).isEqualTo(index);
     }

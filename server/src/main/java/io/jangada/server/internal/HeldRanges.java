@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.grpc;
+package io.jangada.server.internal;
 
+import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
@@ -22,35 +23,47 @@ import java.util.stream.Stream;
  *
  * @param returned ranges whose key-values are read; the range of a single key has no end
  * @param deleted ranges that are deleted without being returned; only their keys are read
+ * @param compared ranges that are compared; only the program of version 1 holds them
  */
-record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted) {
+public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted,
+        List<RangeRequest> compared) {
 
-    HeldRanges {
+    /** Copies the lists. */
+    public HeldRanges {
         returned = List.copyOf(returned);
         deleted = List.copyOf(deleted);
+        compared = List.copyOf(compared);
     }
 
-    static HeldRanges of(DeleteRangeRequest request) {
+    /** The range of a deletion. */
+    public static HeldRanges of(DeleteRangeRequest request) {
         return of(TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(request)).build());
     }
 
     /** The ranges of both branches, since the compares are not evaluated yet. */
-    static HeldRanges of(TxnRequest request) {
+    public static HeldRanges of(TxnRequest request) {
         List<RangeRequest> returned = new ArrayList<>();
         List<RangeRequest> deleted = new ArrayList<>();
-        gather(request, returned, deleted);
-        return new HeldRanges(returned, deleted);
+        List<RangeRequest> compared = new ArrayList<>();
+        gather(request, returned, deleted, compared);
+        return new HeldRanges(returned, deleted, compared);
     }
 
     private static void gather(TxnRequest request, List<RangeRequest> returned,
-            List<RangeRequest> deleted) {
-        request.getSuccessList().forEach(op -> gather(op, returned, deleted));
-        request.getFailureList().forEach(op -> gather(op, returned, deleted));
+            List<RangeRequest> deleted, List<RangeRequest> compared) {
+        for (Compare compare : request.getCompareList()) {
+            if (!compare.getRangeEnd().isEmpty()) {
+                compared.add(RangeRequest.newBuilder().setKey(compare.getKey())
+                        .setRangeEnd(compare.getRangeEnd()).build());
+            }
+        }
+        request.getSuccessList().forEach(op -> gather(op, returned, deleted, compared));
+        request.getFailureList().forEach(op -> gather(op, returned, deleted, compared));
     }
 
     private static void gather(RequestOp op, List<RangeRequest> returned,
-            List<RangeRequest> deleted) {
+            List<RangeRequest> deleted, List<RangeRequest> compared) {
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> {
                 if (!op.getRequestRange().getCountOnly()) {
@@ -63,7 +76,7 @@ record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted) {
                         .setKey(delete.getKey()).setRangeEnd(delete.getRangeEnd())
                         .setKeysOnly(!delete.getPrevKv()).build());
             }
-            case REQUEST_TXN -> gather(op.getRequestTxn(), returned, deleted);
+            case REQUEST_TXN -> gather(op.getRequestTxn(), returned, deleted, compared);
             case REQUEST_PUT -> {
                 PutRequest put = op.getRequestPut();
                 if (put.getPrevKv() || put.getIgnoreValue()) {
@@ -76,9 +89,23 @@ record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted) {
     }
 
     /**
-     * Whether the ranges fit in any state, so that no read is needed: they are single keys, with values of at most {@code valueBytesMax}.
+     * The same ranges as the program of version 1 holds them. It reads the values of all keys that it deletes or compares, and a whole
+     * range before it sorts or filters it.
      */
-    boolean surelyFit(long valueBytesMax, long bytesMax) {
+    HeldRanges inFirstVersion() {
+        Stream<RangeRequest> read = returned.stream().map(range -> RangeRequest.newBuilder()
+                .setKey(range.getKey()).setRangeEnd(range.getRangeEnd())
+                .setRevision(range.getRevision()).setLimit(RangeReader.fetched(range)).build());
+        Stream<RangeRequest> others = Stream.concat(deleted.stream(), compared.stream())
+                .map(range -> range.toBuilder().clearKeysOnly().build());
+        return new HeldRanges(Stream.concat(read, others).toList(), List.of(), List.of());
+    }
+
+    /**
+     * Whether the returned and deleted ranges fit in any state, so that no read is needed: they are single keys, with values of at most
+     * {@code valueBytesMax}.
+     */
+    public boolean surelyFit(long valueBytesMax, long bytesMax) {
         int keys = returned.size() + deleted.size();
         return Allowance.bytes(keys, keys * valueBytesMax) <= bytesMax
                 && Stream.concat(returned.stream(), deleted.stream())

@@ -1,0 +1,113 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.apply;
+
+import com.google.protobuf.ByteString;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.mvcc.ApplyBatch;
+import io.jangada.raft.model.EntryId;
+import io.jangada.server.apply.internal.AppliedRecord;
+import io.jangada.server.apply.internal.EntryMemory;
+import io.jangada.server.apply.internal.UnknownVersionException;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.error.EtcdError;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * What the versions of the state do differently when they apply an entry (ADR 11). Immutable.
+ *
+ * <pre>
+ * version  an entry                                        a revocation deletes
+ * 1        has no limit                                    all keys of the lease
+ * 2        may use 256 MiB; has deeper transactions, and   100,000 keys
+ *          other permissions (see AuthStore)
+ * 3        may hold what the smallest member has room for  as many of those as fit; it spares a later lease with the same ID
+ * </pre>
+ *
+ * <p>While the version is unknown, it is 1 or 2. The rules are then those of version 2, but wherever version 1 would do something else,
+ * the member stops instead: see {@link #requireKnown}.
+ *
+ * @param version of the state, or {@link AppliedRecord#UNKNOWN_VERSION}
+ * @param smallestBytes the {@link EntryMemory} of the smallest member
+ */
+record ApplyRules(int version, long smallestBytes) {
+
+    private static final int FIRST = 1;
+    private static final int SECOND = 2;
+    private static final int THIRD = 3;
+    private static final int REVOKED_KEYS_MAX = 100_000;
+    /** The maximum depth of nested messages in version 1: protobuf's default. */
+    private static final int FIRST_DEPTH_MAX = 100;
+
+    /** The maximum depth of nested messages that every possible version reads. */
+    int depthMax() {
+        return version >= SECOND ? Applier.DEPTH_MAX : FIRST_DEPTH_MAX;
+    }
+
+    /** The error if the caller of {@code request} lacks a permission. */
+    Optional<EtcdError> refusal(AuthStore auth, ApplyBatch batch, InternalRaftRequest request,
+            EntryId entry) {
+        if (version != AppliedRecord.UNKNOWN_VERSION) {
+            return auth.refusal(batch, request, version);
+        }
+        Optional<EtcdError> refusal = auth.refusal(batch, request, SECOND);
+        if (refusal.isPresent() != auth.refusal(batch, request, FIRST).isPresent()) {
+            requireKnown(entry);
+        }
+        return refusal;
+    }
+
+    /** A new allowance for {@code request}. etcd has no limit for its entries; the import has checked that the heap suffices. */
+    Allowance allowance(InternalRaftRequest request) {
+        return isUnlimited(request)
+                ? Allowance.unlimited()
+                : new Allowance(Allowance.ENTRY_BYTES_MAX,
+                        version >= THIRD ? smallestBytes : Allowance.ENTRY_BYTES_MAX,
+                        EtcdError.REQUEST_TOO_LARGE);
+    }
+
+    /** Accepts the keys that the revocation {@code request} deletes, one after the other; always the first one. */
+    Predicate<ByteString> revokedKeys(InternalRaftRequest request) {
+        return isUnlimited(request)
+                ? key -> true
+                : new RevokedKeys(version >= THIRD ? smallestBytes : Long.MAX_VALUE);
+    }
+
+    private boolean isUnlimited(InternalRaftRequest request) {
+        return version == FIRST || request.getHeader().getFromEtcd();
+    }
+
+    /** Whether a lease has the index of the entry that granted it. */
+    boolean hasGrantIndexes() {
+        return version >= THIRD;
+    }
+
+    /**
+     * Call this if versions 1 and 2 differ for {@code entry}.
+     *
+     * @throws UnknownVersionException if the version is unknown
+     */
+    void requireKnown(EntryId entry) {
+        if (version == AppliedRecord.UNKNOWN_VERSION) {
+            throw new UnknownVersionException(entry);
+        }
+    }
+
+    private static final class RevokedKeys implements Predicate<ByteString> {
+        private final long bytesMax;
+        private long count;
+        private long keyBytes;
+
+        RevokedKeys(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+
+        @Override
+        public boolean test(ByteString key) {
+            count++;
+            keyBytes += key.size();
+            return count == 1 || (count <= REVOKED_KEYS_MAX
+                    && Allowance.deletionBytes(count, keyBytes) <= bytesMax);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.apply;
+
+import com.google.protobuf.MessageLite;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrantResponse;
+import io.jangada.api.etcd.LeaseRevokePart;
+import io.jangada.api.etcd.LeaseRevokeResponse;
+import io.jangada.mvcc.WriteTxn;
+import io.jangada.raft.model.EntryId;
+import io.jangada.server.error.EtcdError;
+
+/**
+ * Applies one grant or revocation in an open transaction of the store. Apply loop.
+ *
+ * @param entry that has the request
+ */
+record LeaseApplier(WriteTxn txn, ApplyRules rules, EntryId entry) {
+
+    private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
+    /** A lease from etcd's log gets no grant index: another member may have it from etcd's database, without one. */
+    LeaseGrantResponse grant(LeaseGrantRequest request, boolean isFromEtcd) {
+        if (request.getID() == 0) {
+            throw new RequestRejected(EtcdError.LEASE_NOT_FOUND);
+        }
+        if (request.getTTL() > TTL_SECONDS_MAX) {
+            throw new RequestRejected(EtcdError.LEASE_TTL_TOO_LARGE);
+        }
+        txn.grantLease(request.getID(), request.getTTL(),
+                rules.hasGrantIndexes() && !isFromEtcd ? entry.index() : 0);
+        return LeaseGrantResponse.newBuilder().setID(request.getID()).setTTL(request.getTTL())
+                .build();
+    }
+
+    /** Returns a {@link LeaseRevokeResponse} if the lease has ended, and a {@link LeaseRevokePart} if it has more keys. */
+    MessageLite revoke(InternalRaftRequest request) {
+        long id = request.getLeaseRevoke().getID();
+        if (request.getGrantIndexMax() != 0
+                && txn.leaseGrantIndex(id) > request.getGrantIndexMax()) {
+            throw new RequestRejected(EtcdError.LEASE_NOT_FOUND);
+        }
+        if (txn.revokeLease(id, rules.revokedKeys(request))) {
+            return LeaseRevokeResponse.getDefaultInstance();
+        }
+        rules.requireKnown(entry);
+        return LeaseRevokePart.newBuilder().setIndex(entry.index()).build();
+    }
+}

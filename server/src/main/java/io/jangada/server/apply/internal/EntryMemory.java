@@ -1,0 +1,37 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.apply.internal;
+
+import io.jangada.api.membership.Member;
+import io.jangada.server.apply.Allowance;
+import java.util.List;
+
+/**
+ * The memory that members have for one entry, as {@link Allowance} estimates it. Each member publishes its own through the log, and the
+ * smallest member sets the limit for all. Pure, except for {@link #ofProcess}.
+ */
+public final class EntryMemory {
+    /**
+     * For a member that has published none: it runs an older version, or has never served. The value is that of a heap of 128 MiB. To
+     * change it, raise the version of the state.
+     */
+    public static final long UNPUBLISHED_BYTES = 64L << 20;
+
+    private EntryMemory() {}
+
+    /** The memory of a member in this process: half of the heap. */
+    public static long ofProcess() {
+        return Math.min(Allowance.ENTRY_BYTES_MAX, Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    /** The memory of the smallest one of {@code members}. */
+    public static long ofSmallest(List<Member> members) {
+        return members.stream().mapToLong(EntryMemory::of).reduce(Allowance.ENTRY_BYTES_MAX,
+                Math::min);
+    }
+
+    /** The memory of {@code member}. */
+    public static long of(Member member) {
+        long published = member.getMemberAttributes().getEntryBytesMax();
+        return published > 0 ? published : UNPUBLISHED_BYTES;
+    }
+}

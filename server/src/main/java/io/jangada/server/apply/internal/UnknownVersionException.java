@@ -1,0 +1,15 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.apply.internal;
+
+import io.jangada.raft.model.EntryId;
+
+/** Versions 1 and 2 apply an entry differently, and the log has not said which of them the cluster used. The state lacks that entry. */
+public final class UnknownVersionException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** The exception for {@code entry}. */
+    public UnknownVersionException(EntryId entry) {
+        super("versions 1 and 2 apply entry " + entry
+                + " differently, and the log does not say which of them the cluster used");
+    }
+}

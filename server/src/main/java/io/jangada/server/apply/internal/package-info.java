@@ -1,0 +1,5 @@
+/** What the state machine shares with other packages of the server. Not an API. */
+@NullMarked
+package io.jangada.server.apply.internal;
+
+import org.jspecify.annotations.NullMarked;
