@@ -103,6 +103,11 @@ public final class ReadView implements AutoCloseable {
         return reads.leaseKeys(id);
     }
 
+    /** The same keys, for a lease whose keys may not fit into memory. Valid while this view is open. */
+    public Iterable<ByteString> leaseKeysByPage(long id) {
+        return reads.leaseKeysByPage(id);
+    }
+
     /** The owner's value {@code name}. */
     public Optional<ByteString> meta(ByteString name) {
         return reads.meta(name);

@@ -350,7 +350,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private static boolean admits(HeldRanges held, ReadView view, long answerBytesMax) {
         boolean admits = ADMISSION.admits(held, view, answerBytesMax);
         if (!admits) {
-            ADMISSION.logRefusal(view);
+            ADMISSION.logRefusal(view, "a deletion or transaction");
         }
         return admits;
     }

@@ -45,15 +45,16 @@ public record RequestAdmission(long ownBytes) {
     }
 
     /** Logs the limit for a request that was not admitted. The client gets only etcd's error, which names none. */
-    public void logRefusal(ReadView view) {
-        LOGGER.warn("a request needs more memory than a member has for it, and is refused:"
-                + " split it limit-bytes={} smallest-member={} cluster-version={}", bytesMax(view),
+    public void logRefusal(ReadView view, String request) {
+        LOGGER.warn("a request needs more memory than a member has for it, and is refused"
+                + " request=\"{}\" limit-bytes={} smallest-member={} cluster-version={}", request,
+                bytesMax(view),
                 Members.all(view).stream().min(Comparator.comparingLong(EntryMemory::of))
                         .map(smallest -> Long.toHexString(smallest.getID())).orElse("none"),
                 Applier.version(view));
     }
 
-    private long bytesMax(ReadView view) {
+    long bytesMax(ReadView view) {
         long smallest = Math.min(ownBytes, EntryMemory.ofSmallest(Members.all(view)));
         return Applier.version(view) > 1 ? smallest : smallest / FIRST_VERSION_SHARE;
     }

@@ -26,8 +26,12 @@ public record Revocation(LocalMember member, Caller caller, LeaseRevokeRequest r
     }
 
     private void propose() {
-        member.propose(caller, InternalRaftRequest.newBuilder().setLeaseRevoke(request)
-                .setGrantIndexMax(grantIndexMax).build(), this);
+        RevocationAdmission.check(member, request.getID(),
+                () -> member.propose(caller,
+                        InternalRaftRequest.newBuilder().setLeaseRevoke(request)
+                                .setGrantIndexMax(grantIndexMax).build(),
+                        this),
+                this::failed);
     }
 
     @Override

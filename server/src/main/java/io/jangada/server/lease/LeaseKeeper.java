@@ -13,6 +13,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.internal.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -81,19 +82,23 @@ public final class LeaseKeeper {
      * names the last index whose leases the clock knows. */
     private void revokeExpired(LocalMember of, long applied) {
         for (long id : clock.expired(time.nanos(), REVOKES_PER_CHECK)) {
-            var ignored = of.node()
-                    .propose(Bytes.wrap(InternalRaftRequest.newBuilder()
-                            .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
-                            .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id))
-                            .setGrantIndexMax(applied).build().toByteArray()))
-                    .thenAccept(result -> {
-                        if (result instanceof ProposalResult.Applied<ApplyResult> entry
-                                && entry.result() instanceof ApplyResult.Done done
-                                && !(done.response() instanceof LeaseRevokePart)) {
-                            expirations.increment();
-                        }
-                    });
+            InternalRaftRequest revocation = InternalRaftRequest.newBuilder()
+                    .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
+                    .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id))
+                    .setGrantIndexMax(applied).build();
+            // After a refusal, the clock reports the lease again.
+            RevocationAdmission.check(of, id, () -> propose(of, revocation), refusal -> {});
         }
+    }
+
+    private void propose(LocalMember of, InternalRaftRequest revocation) {
+        var ignored = of.node().propose(Bytes.wrap(revocation.toByteArray())).thenAccept(result -> {
+            if (result instanceof ProposalResult.Applied<ApplyResult> entry
+                    && entry.result() instanceof ApplyResult.Done done
+                    && !(done.response() instanceof LeaseRevokePart)) {
+                expirations.increment();
+            }
+        });
     }
 
     /* If the machine was suspended or overloaded, this member received no renewals in that time. Renewals that wait now take effect only

@@ -5,6 +5,7 @@ import static io.jangada.server.apply.AppliedLog.count;
 import static io.jangada.server.apply.AppliedLog.grant;
 import static io.jangada.server.apply.AppliedLog.publish;
 import static io.jangada.server.apply.AppliedLog.put;
+import static io.jangada.server.apply.AppliedLog.raise;
 import static io.jangada.server.apply.AppliedLog.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,13 +25,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a revocation, by a client or by the leader, ends one lease and never the next one with its ID. */
 class RevocationTest {
     private static final long LEASE = 7;
 
     private final List<String> answers = new ArrayList<>();
-    private final OneVoter one = new OneVoter(Applier.VERSION, new ApplyObserver() {});
+    private OneVoter one = new OneVoter(Applier.VERSION, new ApplyObserver() {});
 
     RevocationTest() throws Exception {}
 
@@ -93,6 +96,28 @@ class RevocationTest {
         assertThat(one.member.status().applied()).as("with the leader's entry")
                 .isEqualTo(before + 4);
         assertNextLeaseIsWhole();
+    }
+
+    /** Version 1 also holds the values, and has half of the memory. */
+    @ParameterizedTest
+    @CsvSource({"1, 6000", "2, 1000"})
+    void leaseThatAnOlderVersionCannotHoldStaysUntilTheUpgrade(int version, long entryBytesMax)
+            throws Exception {
+        one = new OneVoter(version, new ApplyObserver() {});
+        one.apply(publish(1, entryBytesMax));
+        one.apply(grant(LEASE, 1));
+        one.apply(put("k1", 200, LEASE));
+        one.apply(put("k2", 200, LEASE));
+        new LeaseKeeper(one.virtual.loop(), one.virtual.loops().clock()).start(one.member);
+        begin();
+        one.settle();
+        assertThat(answers).containsExactly("REQUEST_TOO_LARGE");
+        assertThat(count(one.store)).isEqualTo(2);
+
+        one.apply(raise(3));
+        one.settle();
+        one.settle();
+        assertThat(one.read(ReadView::leases)).isEmpty();
     }
 
     /** Each entry then deletes one key. */
