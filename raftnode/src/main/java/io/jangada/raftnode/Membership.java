@@ -2,13 +2,17 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.DropReason;
+import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
+import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.loops.Ticker;
 import io.jangada.raftnode.membership.MemberAddresses;
@@ -207,6 +211,20 @@ public final class Membership {
     /** The data that {@code change} has for the state machine; may be empty. */
     public static Bytes note(ConfChange change) {
         return MemberAddresses.note(change.context());
+    }
+
+    /**
+     * The log entry for a change of one member, for a log that is converted from another program's.
+     * The change takes effect in one step and without checks, so it must fit the membership at its
+     * place in the log. The state machine gets it as a {@link ConfChange.V1}. No caller waits for
+     * its result.
+     *
+     * @param note data for the state machine: see {@link #note}
+     */
+    public static Entry entry(EntryId id, ConfChangeType type, Member member, Bytes note) {
+        ConfChange change = ConfChangeEntries.seal(new ConfChange.V1(0, single(type, member.id()),
+                MemberAddresses.encode(List.of(member), note)), 0, id.index());
+        return new Entry(id.term(), id.index(), change.entryType(), ConfChangeCodec.encode(change));
     }
 
     private static Optional<ChangeResult> refusal(MembershipView view, ChangeRefusal reason,
