@@ -16,6 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,10 +30,10 @@ final class EtcdLogReader {
     static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.wal");
 
     /**
-     * The maximum total length of the entries. etcd's database cannot be further behind its log, since etcd writes it every 100 ms or
-     * 10,000 requests.
+     * The maximum total length of the entries, which an import holds in memory twice. etcd's database is seldom far behind its log, since
+     * etcd writes it every 100 ms or 10,000 requests.
      */
-    private static final long ENTRY_BYTES_MAX = 1 << 30;
+    private static final long ENTRY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
     private static final int SECTOR_BYTES = 512;
     private static final long LENGTH_MASK = 0x00ff_ffff_ffff_ffffL;
 
@@ -42,6 +45,9 @@ final class EtcdLogReader {
 
     private final long applied;
     private final List<Entry> entries = new ArrayList<>();
+    /** The term of the entries from each index on, also for those that are not wanted. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+    private final long entryBytesMax;
     private final ChainedCrc crc = new ChainedCrc();
     private long entryBytes;
     private long clusterId;
@@ -52,7 +58,12 @@ final class EtcdLogReader {
     private long snapshotIndex;
 
     EtcdLogReader(long applied) {
+        this(applied, ENTRY_BYTES_MAX);
+    }
+
+    EtcdLogReader(long applied, long entryBytesMax) {
         this.applied = applied;
+        this.entryBytesMax = entryBytesMax;
     }
 
     EtcdLog read(Path directory) throws IOException {
@@ -190,18 +201,39 @@ final class EtcdLogReader {
                 vote = number(content, 2);
                 commit = number(content, 3);
             }
-            case SNAPSHOT -> snapshotIndex = number(content, 1);
+            case SNAPSHOT -> snapshot(number(content, 1), number(content, 2));
             default -> throw new SnapshotRefusedException(
                     "etcd's write-ahead log has a record of type " + type
                             + ", which this program does not know");
         }
     }
 
+    /* A snapshot from the leader replaces a log that conflicts with it, but the old entries stay in the file (Raft thesis 5.1). */
+    private void snapshot(long index, long snapshotTerm) {
+        snapshotIndex = index;
+        Map.Entry<Long, Long> logged = terms.floorEntry(index);
+        if (logged != null && logged.getValue() != snapshotTerm) {
+            truncate(0);
+            terms.clear();
+        }
+    }
+
+    private void truncate(int count) {
+        while (entries.size() > count) {
+            entryBytes -= entries.removeLast().data().size();
+        }
+    }
+
     /* An entry replaces an earlier one with the same index, and all entries after it. */
     private void entry(UnknownFieldSet content) throws IOException {
         long index = number(content, 3);
+        long entryTerm = number(content, 2);
+        terms.tailMap(index, true).clear();
+        if (terms.isEmpty() || terms.lastEntry().getValue() != entryTerm) {
+            terms.put(index, entryTerm);
+        }
         if (index <= applied) {
-            entries.clear();
+            truncate(0);
             return;
         }
         long place = index - applied - 1;
@@ -209,14 +241,15 @@ final class EtcdLogReader {
             throw new SnapshotRefusedException("etcd's write-ahead log has entry " + index
                     + " after " + (applied + entries.size()));
         }
-        entries.subList((int) place, entries.size()).clear();
+        truncate((int) place);
         Bytes data = Bytes.wrap(bytes(content, 4).toByteArray());
         entryBytes += data.size();
-        if (entryBytes > ENTRY_BYTES_MAX) {
+        if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
-                    + ENTRY_BYTES_MAX + " bytes of entries that its database lacks");
+                    + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
+                    + " heap: start this member with a larger heap");
         }
-        entries.add(new Entry(number(content, 2), index,
+        entries.add(new Entry(entryTerm, index,
                 type(number(content, 1)), data));
     }
 

@@ -22,6 +22,7 @@ class EtcdLogReaderTest {
     private static final int METADATA = 1;
     private static final int ENTRY = 2;
     private static final int STATE = 3;
+    private static final int SNAPSHOT = 5;
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -38,7 +39,11 @@ class EtcdLogReaderTest {
     }
 
     private void record(int type, long... numbers) throws IOException {
-        ByteString content = fields(numbers).toByteString();
+        record(type, fields(numbers));
+    }
+
+    private void record(int type, UnknownFieldSet fields) throws IOException {
+        ByteString content = fields.toByteString();
         crc.update(content);
         byte[] record = UnknownFieldSet
                 .newBuilder(fields(type, Integer.toUnsignedLong(crc.value())))
@@ -73,6 +78,34 @@ class EtcdLogReaderTest {
         assertThat(read(11).entries()).extracting(Entry::term).containsExactly(2L);
         assertThat(read(12).entries()).isEmpty();
         assertThat(read(12).vote()).isEqualTo(7);
+    }
+
+    /** The member led term 1 without a quorum, and then got a snapshot of term 2. */
+    @Test
+    void entriesThatConflictWithASnapshotAreIgnored() throws IOException {
+        record(METADATA, 5, 6);
+        entries(1, 1, 14);
+        record(SNAPSHOT, 8, 1);
+        assertThat(read(11).entries()).hasSize(3);
+        record(SNAPSHOT, 11, 2);
+        assertThat(read(11).entries()).isEmpty();
+        entries(2, 12, 12);
+        assertThat(read(11).entries()).extracting(Entry::term).containsExactly(2L);
+    }
+
+    @Test
+    void entriesAboveTheLimitAreRefusedAndReplacedOnesDoNotCount() throws IOException {
+        record(METADATA, 5, 6);
+        for (long term = 1; term <= 2; term++) {
+            record(ENTRY, UnknownFieldSet.newBuilder(fields(0, term, 1)).addField(4,
+                    Field.newBuilder().addLengthDelimited(ByteString.copyFrom(new byte[100]))
+                            .build())
+                    .build());
+        }
+        assertThat(read(0).entries()).hasSize(1);
+        assertThat(new EtcdLogReader(0, 100).read(folder).entries()).hasSize(1);
+        assertThatThrownBy(() -> new EtcdLogReader(0, 99).read(folder))
+                .hasMessageContaining("more than 99 bytes of entries");
     }
 
     @Test
