@@ -42,6 +42,7 @@ final class EtcdImport {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
     private static final String KEPT = "member.etcd";
 
+    private final ServerConfig config;
     private final Path dataDir;
     private final Path walDir;
     private final Path member;
@@ -50,6 +51,7 @@ final class EtcdImport {
     private final FileDisk disk = new FileDisk();
 
     private EtcdImport(ServerConfig config) {
+        this.config = config;
         this.dataDir = config.dataDir().toAbsolutePath();
         this.walDir = config.walDir().toAbsolutePath();
         this.member = dataDir.resolve("member");
@@ -97,7 +99,7 @@ final class EtcdImport {
             DataDirectory.lock(unfinished, dataDir).close();
         }
         DirectoryMove.delete(importing);
-        try (EtcdMember etcd = EtcdMember.open(dataDir, database(), walDir)) {
+        try (EtcdMember etcd = EtcdMember.open(config, database())) {
             make(etcd);
         }
     }

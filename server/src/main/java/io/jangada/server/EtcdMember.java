@@ -4,31 +4,34 @@ package io.jangada.server;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.HistoryImport;
 import io.jangada.mvcc.MvccStore;
-import io.jangada.raft.model.Bytes;
+import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.Command;
 import io.jangada.server.apply.RestoredCluster;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.StoredCluster;
+import io.jangada.server.backup.internal.Deletions;
+import io.jangada.server.backup.internal.EntryRefusedException;
+import io.jangada.server.backup.internal.EtcdEntries;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.Origin;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * A stopped member of etcd, read from its database and its log. It writes the state and the log of a member that has the same ID in the
- * same cluster. Entries that are in etcd's log but not yet in its database go into the new log. It changes none of etcd's files. For one
+ * same cluster. Entries that are in etcd's log but not yet in its database go into the new log, with etcd's meaning ({@link EtcdEntries}). It changes none of etcd's files. For one
  * thread.
  */
 final class EtcdMember implements AutoCloseable {
@@ -38,31 +41,60 @@ final class EtcdMember implements AutoCloseable {
     private final SnapshotFile database;
     private final StoredCluster cluster;
     private final EtcdLog log;
+    private final EtcdEntries converter;
+    /** The entries for the new log. */
+    private final List<Entry> entries = new ArrayList<>();
 
-    private EtcdMember(Path dataDir, SnapshotFile database, Path walDir)
+    private EtcdMember(ServerConfig config, SnapshotFile database)
             throws StartException, IOException {
-        this.dataDir = dataDir;
+        Path walDir = config.walDir().toAbsolutePath();
+        this.dataDir = config.dataDir().toAbsolutePath();
         this.database = database;
-        this.cluster = database.cluster();
+        this.cluster = cluster(database.cluster(), walDir);
         this.log = EtcdLog.read(walDir, cluster.applied().index());
+        this.converter = new EtcdEntries(config, cluster);
         check();
+        for (Entry etcds : log.entries()) {
+            try {
+                entries.add(converter.convert(etcds, shifted(etcds.index())));
+            } catch (EntryRefusedException refusal) {
+                throw refused(etcds, refusal);
+            }
+        }
     }
 
     /**
      * Opens etcd's database, and reads its log.
      *
-     * @param dataDir the directory that a refusal names
+     * @param config has the directories and the flags with which etcd ran
      * @throws StartException if the member cannot be imported
      * @throws IOException if data is missing or damaged, or the disk fails
      */
-    static EtcdMember open(Path dataDir, Path database, Path walDir)
+    static EtcdMember open(ServerConfig config, Path database)
             throws StartException, IOException {
         SnapshotFile file = SnapshotFile.open(database);
         try {
-            return new EtcdMember(dataDir, file, walDir);
+            return new EtcdMember(config, file);
         } catch (StartException | IOException | RuntimeException failure) {
             file.close();
             throw failure;
+        }
+    }
+
+    /* If etcd was killed right after its first start, even the first members are only in the log. */
+    private StoredCluster cluster(StoredCluster stored, Path walDir)
+            throws StartException, IOException {
+        if (stored.applied().index() > 0 || !stored.members().isEmpty()) {
+            return stored;
+        }
+        try {
+            StoredCluster founded = EtcdEntries.founded(EtcdLog.read(walDir, 0).entries());
+            if (founded.members().isEmpty()) {
+                throw refused("has no members yet" + START_ETCD);
+            }
+            return founded;
+        } catch (EntryRefusedException refusal) {
+            throw refused("begins its log with " + refusal.getMessage());
         }
     }
 
@@ -83,12 +115,11 @@ final class EtcdMember implements AutoCloseable {
                     + " that its database lacks, which is at " + cluster.applied().index()
                     + START_ETCD);
         }
-        for (Entry entry : log.entries()) {
-            if (entry.type() != EntryType.NORMAL) {
-                throw refused("has a change of the members at index " + entry.index()
-                        + " that its database lacks" + START_ETCD);
-            }
-        }
+    }
+
+    private StartException refused(Entry entry, EntryRefusedException refusal) {
+        return refused("has an entry " + entry.index() + " that its database lacks, with "
+                + refusal.getMessage() + START_ETCD);
     }
 
     private StartException refused(String why) {
@@ -109,19 +140,32 @@ final class EtcdMember implements AutoCloseable {
                         : Origin.PLAIN);
     }
 
-    /** Writes the content of etcd's database into {@code store}, which is empty. */
-    void writeState(MvccStore store) throws IOException {
+    /**
+     * Writes the content of etcd's database into {@code store}, which is empty.
+     *
+     * @throws StartException if an entry of the log deletes more of these keys than the heap can hold
+     */
+    void writeState(MvccStore store) throws StartException, IOException {
         HistoryImport into = store.importHistory();
         RestoredCluster.write(into, applied(), cluster.members(), cluster.removed());
         database.restore(into, RevisionBump.NONE);
+        try (ReadView view = store.view()) {
+            Deletions deletions = new Deletions(view, Runtime.getRuntime().maxMemory() / 2);
+            for (Entry etcds : log.entries()) {
+                try {
+                    converter.check(etcds, deletions);
+                } catch (EntryRefusedException refusal) {
+                    throw refused(etcds, refusal);
+                }
+            }
+        }
     }
 
     /** Writes the entries that etcd's database lacks into {@code wal}, which is empty. The caller forces it. */
     void writeLog(Wal wal) throws IOException {
         AppliedState at = applied();
         wal.mark(EtcdServer.GROUP, new SnapshotMark(at.last(), at.confState()));
-        wal.append(EtcdServer.GROUP, hardState(at, log),
-                log.entries().stream().map(EtcdMember::shifted).toList());
+        wal.append(EtcdServer.GROUP, hardState(at, log), entries);
     }
 
     private AppliedState applied() {
@@ -154,14 +198,6 @@ final class EtcdMember implements AutoCloseable {
         EntryId applied = cluster.applied();
         return applied.term() == 1 && applied.index() == cluster.members().size()
                 && log.snapshotIndex() == applied.index() && log.entries().isEmpty();
-    }
-
-    /* The command has the same encoding in both logs. The first entry of a leader is empty. */
-    private static Entry shifted(Entry etcds) {
-        long index = shifted(etcds.index());
-        return etcds.data().isEmpty()
-                ? new Entry(etcds.term(), index, EntryType.NORMAL, Bytes.EMPTY)
-                : new Command(etcds.term(), index, etcds.data()).entry();
     }
 
     private static long shifted(long index) {

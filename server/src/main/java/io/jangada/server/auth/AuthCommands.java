@@ -29,6 +29,7 @@ import io.jangada.api.etcd.AuthUserRevokeRoleResponse;
 import io.jangada.api.etcd.AuthenticateResponse;
 import io.jangada.api.etcd.InternalAuthenticateRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.RequestHeader;
 import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,13 +66,14 @@ final class AuthCommands {
 
     private static Optional<AuthOutcome> ofUsers(AuthState state, InternalRaftRequest request) {
         if (request.hasAuthUserAdd()) {
-            return Optional.of(addUser(state, request.getAuthUserAdd()));
+            return Optional.of(addUser(state, request.getAuthUserAdd(), request.getHeader()));
         }
         if (request.hasAuthUserDelete()) {
             return Optional.of(deleteUser(state, request.getAuthUserDelete()));
         }
         if (request.hasAuthUserChangePassword()) {
-            return Optional.of(changePassword(state, request.getAuthUserChangePassword()));
+            return Optional.of(changePassword(state, request.getAuthUserChangePassword(),
+                    request.getHeader()));
         }
         if (request.hasAuthUserGrantRole()) {
             return Optional.of(grantRole(state, request.getAuthUserGrantRole()));
@@ -90,7 +92,8 @@ final class AuthCommands {
             return Optional.of(deleteRole(state, request.getAuthRoleDelete()));
         }
         if (request.hasAuthRoleGrantPermission()) {
-            return Optional.of(grant(state, request.getAuthRoleGrantPermission()));
+            return Optional
+                    .of(grant(state, request.getAuthRoleGrantPermission(), request.getHeader()));
         }
         if (request.hasAuthRoleRevokePermission()) {
             return Optional.of(revoke(state, request.getAuthRoleRevokePermission()));
@@ -134,7 +137,8 @@ final class AuthCommands {
                 : refused(EtcdError.ROOT_ROLE_NOT_FOUND);
     }
 
-    private static AuthOutcome addUser(AuthState state, AuthUserAddRequest request) {
+    private static AuthOutcome addUser(AuthState state, AuthUserAddRequest request,
+            RequestHeader header) {
         String name = request.getName();
         if (name.isEmpty()) {
             return refused(EtcdError.USER_EMPTY);
@@ -144,10 +148,22 @@ final class AuthCommands {
         }
         User.Builder user = User.newBuilder().setName(ByteString.copyFromUtf8(name))
                 .setOptions(request.getOptions());
-        if (!request.getOptions().getNoPassword()) {
-            user.setPassword(ByteString.copyFromUtf8(request.getHashedPassword()));
+        return withPassword(user, request.getHashedPassword(), header)
+                .map(added -> done(state.withUser(name, added),
+                        AuthUserAddResponse.getDefaultInstance()))
+                .orElseGet(() -> refused(EtcdError.INVALID_AUTH_MANAGEMENT));
+    }
+
+    /* Empty if the hash is malformed. A user without a password keeps having none. */
+    private static Optional<User> withPassword(User.Builder user, String hashed,
+            RequestHeader header) {
+        if (user.getOptions().getNoPassword()) {
+            return Optional.of(user.build());
         }
-        return done(state.withUser(name, user.build()), AuthUserAddResponse.getDefaultInstance());
+        Optional<ByteString> hash = header.getFromEtcd()
+                ? EtcdRules.hash(hashed)
+                : Optional.of(ByteString.copyFromUtf8(hashed));
+        return hash.map(valid -> user.setPassword(valid).build());
     }
 
     private static AuthOutcome deleteUser(AuthState state, AuthUserDeleteRequest request) {
@@ -161,17 +177,15 @@ final class AuthCommands {
     }
 
     private static AuthOutcome changePassword(AuthState state,
-            AuthUserChangePasswordRequest request) {
+            AuthUserChangePasswordRequest request, RequestHeader header) {
         User user = state.users().get(request.getName());
         if (user == null) {
             return refused(EtcdError.USER_NOT_FOUND);
         }
-        User.Builder changed = user.toBuilder();
-        if (!user.getOptions().getNoPassword()) {
-            changed.setPassword(ByteString.copyFromUtf8(request.getHashedPassword()));
-        }
-        return done(state.withUser(request.getName(), changed.build()),
-                AuthUserChangePasswordResponse.getDefaultInstance());
+        return withPassword(user.toBuilder(), request.getHashedPassword(), header)
+                .map(changed -> done(state.withUser(request.getName(), changed),
+                        AuthUserChangePasswordResponse.getDefaultInstance()))
+                .orElseGet(() -> refused(EtcdError.INVALID_AUTH_MANAGEMENT));
     }
 
     private static AuthOutcome grantRole(AuthState state, AuthUserGrantRoleRequest request) {
@@ -231,7 +245,8 @@ final class AuthCommands {
                 : refused(EtcdError.ROLE_NOT_FOUND);
     }
 
-    private static AuthOutcome grant(AuthState state, AuthRoleGrantPermissionRequest request) {
+    private static AuthOutcome grant(AuthState state, AuthRoleGrantPermissionRequest request,
+            RequestHeader header) {
         if (!request.hasPerm()) {
             return refused(EtcdError.PERMISSION_NOT_GIVEN);
         }
@@ -243,14 +258,21 @@ final class AuthCommands {
         if (role == null) {
             return refused(EtcdError.ROLE_NOT_FOUND);
         }
+        List<Permission> all = header.getFromEtcd()
+                ? EtcdRules.granted(role.getKeyPermissionList(), granted)
+                : with(role, granted);
+        return done(state.withRole(request.getName(),
+                role.toBuilder().clearKeyPermission().addAllKeyPermission(all).build()),
+                AuthRoleGrantPermissionResponse.getDefaultInstance());
+    }
+
+    private static List<Permission> with(Role role, Permission granted) {
         List<Permission> all = new ArrayList<>(
                 without(role, granted.getKey(), granted.getRangeEnd()));
         all.add(granted);
         all.sort(Comparator.comparing(Permission::getKey, ORDER)
                 .thenComparing(Permission::getRangeEnd, ORDER));
-        return done(state.withRole(request.getName(),
-                role.toBuilder().clearKeyPermission().addAllKeyPermission(all).build()),
-                AuthRoleGrantPermissionResponse.getDefaultInstance());
+        return all;
     }
 
     private static boolean isRange(ByteString key, ByteString end) {

@@ -118,6 +118,9 @@ public final class AuthStore {
         if (!working.enabled()) {
             return Optional.empty();
         }
+        if (request.getHeader().getFromEtcd()) {
+            return EtcdRules.refusal(working, request, batch::leaseKeys);
+        }
         Caller caller = Caller.of(request.getHeader());
         Need need = EntryRules.need(request);
         return version >= DECISION_VERSION

@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Converts the entries of etcd's log for an import. Not a part of the API. */
+@NullMarked
+package io.jangada.server.backup.internal;
+
+import org.jspecify.annotations.NullMarked;
