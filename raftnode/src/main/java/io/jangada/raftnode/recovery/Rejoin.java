@@ -124,7 +124,8 @@ public final class Rejoin {
             LOGGER.log(Level.ERROR, "nobody can be elected any more: too many voters have lost"
                     + " data, as after their disks were put back to copies that were not made"
                     + " at the same moment. Begin a new cluster with the state of the member whose"
-                    + " log is the longest group={0} voters={1} in-order={2}",
+                    + " log ends with the highest term, and then the highest index"
+                    + " group={0} voters={1} in-order={2}",
                     parts.config().group(), conf.voters().size(), whole);
         }
     }
