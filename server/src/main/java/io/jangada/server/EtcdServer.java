@@ -54,6 +54,7 @@ import io.jangada.server.http.WarmUp;
 import io.jangada.server.internal.EmptyState;
 import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.internal.Publisher;
+import io.jangada.server.internal.Readiness;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
@@ -406,7 +407,7 @@ public final class EtcdServer implements AutoCloseable {
         openOnceCaughtUp(parts.member(), first, () -> {
             registry.open(services.services(), services.guards());
             console.serve(services.access(), parts.peers());
-            new Publisher(parts.member(), EntryMemory.ofProcess(), this::published).start();
+            new Publisher(parts.member(), EntryMemory.ofProcess(), () -> published(parts.member())).start();
         });
     }
 
@@ -454,12 +455,14 @@ public final class EtcdServer implements AutoCloseable {
                 });
     }
 
-    private void published() {
+    private void published(LocalMember started) {
         if (ports != null) {
             ports.logServing();
         }
-        LOGGER.info("ready to serve client requests");
-        ending.served();
+        Readiness.await(started, () -> {
+            LOGGER.info("ready to serve client requests");
+            ending.served();
+        });
     }
 
     /** The member that is served; empty before it has started. Any thread. */
@@ -472,7 +475,10 @@ public final class EtcdServer implements AutoCloseable {
         ending.failed(failure);
     }
 
-    /** Completes when this member serves clients; exceptionally if it stops before. */
+    /**
+     * Completes when this member serves clients and votes, so that another member may stop; exceptionally if it stops before. A member that
+     * was added as a learner only has to serve.
+     */
     public CompletableFuture<Void> ready() {
         return ending.ready();
     }
