@@ -10,6 +10,7 @@ import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class ForcedCluster {
                 directory.resolve("snap"));
         long uncommittedCount;
         try (MvccStore store = open(directory.resolve("db"))) {
-            uncommittedCount = SoleVoter.make(host, EtcdServer.GROUP,
+            uncommittedCount = SoleVoter.make(host, WalConfig.DEFAULT, EtcdServer.GROUP,
                     new Applier(store, EtcdServer.members(identity), new ApplyObserver() {}),
                     () -> decide(data));
         }

@@ -46,17 +46,17 @@ public final class SoleVoter {
     /**
      * Changes the member's files. May be repeated, also after a failure or a crash.
      *
+     * @param config of the log, as the member uses it
      * @return the number of commands and changes that the member had not known to be committed
      * @throws IOException if the disk fails, or the member cannot go on alone. Before {@code decision}, this method changes only what a
      *     start would change
      */
-    public static long make(StoppedHost host, long group, StateMachine<?> machine,
+    public static long make(StoppedHost host, WalConfig config, long group, StateMachine<?> machine,
             Decision decision) throws IOException {
         if (!hasLog(host, group)) {
             throw new IOException("the member has no log in " + host.walDirectory());
         }
-        WalRecovery opened = Wal.open(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
-                host.identity());
+        WalRecovery opened = Wal.open(host.disk(), host.walDirectory(), config, host.identity());
         try (Wal wal = opened.wal();
                 SnapshotStore snapshots = SnapshotStore.open(host.disk(), host.snapshotDirectory(),
                         host.identity(), 1)) {
@@ -91,7 +91,7 @@ public final class SoleVoter {
 
     /* Opening would create a log, and so hide from the next start that the member has lost it. */
     private static boolean hasLog(StoppedHost host, long group) throws IOException {
-        return host.disk().exists(host.walDirectory())
+        return !host.disk().list(host.walDirectory()).isEmpty()
                 && find(Wal.read(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
                         host.identity()), group).filter(log -> log.lastIndex() > 0).isPresent();
     }
