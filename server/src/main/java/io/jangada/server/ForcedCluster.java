@@ -10,6 +10,7 @@ import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.EmptyState;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
@@ -74,6 +75,8 @@ public final class ForcedCluster {
                 directory.resolve("snap"));
         long uncommittedCount;
         try (MvccStore store = open(directory.resolve("db"))) {
+            EmptyState.begin(store, host.disk(), config.walDir(), host.identity(),
+                    Quarantine.isWanted(directory));
             uncommittedCount = SoleVoter.make(host, WalConfig.DEFAULT, EtcdServer.GROUP,
                     new Applier(store, EtcdServer.members(identity), new ApplyObserver() {}),
                     () -> decide(data));
