@@ -5,6 +5,8 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * needs. Belongs to the thread that opens the log.
  */
 final class LogReader implements Closeable {
+    private static final Logger LOGGER = System.getLogger(LogReader.class.getName());
     private static final int PIECE_BYTES = 1 << 16;
 
     private final Disk disk;
@@ -31,6 +34,7 @@ final class LogReader implements Closeable {
     private long lastBatchStart;
     private long cutBytes;
     private boolean lastBatchIsEmpty;
+    private boolean hasUnusedSegment;
     private boolean keepsActiveOpen;
 
     private LogReader(Disk disk, Path directory) {
@@ -96,6 +100,11 @@ final class LogReader implements Closeable {
 
     boolean lastBatchIsEmpty() {
         return lastBatchIsEmpty;
+    }
+
+    /** Whether an unused segment follows the active one. The log must replace it before it writes. */
+    boolean hasUnusedSegment() {
+        return hasUnusedSegment;
     }
 
     /** Sets the first segment of a new log. */
@@ -192,7 +201,8 @@ final class LogReader implements Closeable {
             throws IOException {
         nextSequence = range.last() + 1;
         BatchReplay replay = new BatchReplay();
-        for (long sequence = range.first(); sequence <= range.last(); sequence++) {
+        for (long sequence = range.first(); sequence <= range.last()
+                && active == null; sequence++) {
             Path path = path(sequence);
             DiskFile file = open(path);
             boolean kept = false;
@@ -200,11 +210,16 @@ final class LogReader implements Closeable {
                 SegmentHeader header = SegmentHeader.read(file, path, identity, sequence);
                 var scan = new SegmentScan(new SegmentReader(file, path, header.blank()),
                         header, config.recordBytesMax(), replay);
-                if (sequence == range.last()) {
+                if (sequence < range.last()) {
+                    SegmentHeader next = header(sequence + 1, identity);
+                    scan.readClosed(next);
+                    hasUnusedSegment = header.version() < next.version()
+                            && wentOnInOldFormat(scan, next, config);
+                }
+                if (sequence == range.last() || hasUnusedSegment) {
                     readLast(scan, file, path, header);
                     kept = true;
                 } else {
-                    scan.readClosed(header(sequence + 1, identity));
                     closedSegments.add(new Wal.ClosedSegment(path, replay.takeIndexMax()));
                 }
             } finally {
@@ -217,6 +232,38 @@ final class LogReader implements Closeable {
             activeIndexMax = replay.takeIndexMax();
             groups = replay.finish(active.path(), active.end(), path(range.first() - 1));
         }
+    }
+
+    /*
+     * Repairs a fault of an earlier release:
+     *
+     * 1. It gave the first segment of the new format its name, and then found the disk full.
+     * 2. It went on in the old segment, behind the end that the new segment's header names.
+     * 3. Its next start stopped reading at that end, and went on in the new segment.
+     *
+     * Before step 3, the old segment has the whole log. After it, the member has made new promises
+     * without the dropped batches, and the two histories cannot be joined.
+     */
+    private boolean wentOnInOldFormat(SegmentScan old, SegmentHeader next, WalConfig config)
+            throws IOException {
+        if (!old.continues()) {
+            return false;
+        }
+        Path path = path(next.sequence());
+        if (next.sequence() + 1 == nextSequence) {
+            try (DiskFile file = open(path)) {
+                var scan = new SegmentScan(new SegmentReader(file, path, next.blank()), next,
+                        config.recordBytesMax(), new BatchReplay());
+                scan.readLast();
+                if (scan.lastFilledBatch() <= next.firstBatch()) {
+                    return true;
+                }
+            }
+        }
+        LOGGER.log(Level.WARNING, "an earlier release dropped writes when it changed the format of"
+                + " the log on a full disk file={0} from-byte={1}", path(next.sequence() - 1),
+                Long.toString(old.end()));
+        return false;
     }
 
     private void readLast(SegmentScan scan, DiskFile file, Path path, SegmentHeader header)

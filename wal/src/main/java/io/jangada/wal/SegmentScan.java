@@ -38,6 +38,7 @@ final class SegmentScan {
     private long at;
     private long nextBatch;
     private boolean lastIsEmpty;
+    private long lastFilledBatch;
 
     SegmentScan(SegmentReader reader, SegmentHeader header, int recordBytesMax,
             BatchReplay replay) {
@@ -66,6 +67,20 @@ final class SegmentScan {
     /** Whether the last batch only has padding. */
     boolean lastIsEmpty() {
         return lastIsEmpty;
+    }
+
+    /** The number of the last batch that has more than padding; 0 if there is none. */
+    long lastFilledBatch() {
+        return lastFilledBatch;
+    }
+
+    /** Whether a record begins at {@link #end}. */
+    boolean continues() throws IOException {
+        if (at + RecordFormat.HEADER_BYTES > reader.bytes()) {
+            return false;
+        }
+        int i = reader.load(at, RecordFormat.HEADER_BYTES);
+        return format.headerIsValid(reader.window(), i, at);
     }
 
     /** Reads a segment that is followed by {@code next}, whose header tells where this one ends. */
@@ -132,6 +147,7 @@ final class SegmentScan {
                 replay.endBatch();
                 lastBatchStart = start;
                 at = bodyAt;
+                lastFilledBatch = isEmpty ? lastFilledBatch : nextBatch;
                 nextBatch++;
                 lastIsEmpty = isEmpty;
                 return new Batch.Complete();

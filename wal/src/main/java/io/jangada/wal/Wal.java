@@ -64,6 +64,11 @@ public final class Wal implements Closeable {
     private long writtenBytes;
     /** Whether the last write found no room, and may have written a part of the batch. */
     private boolean waitsForRoom;
+    /**
+     * Whether the next segment may already have its name. Its header tells where the active segment
+     * ends, so the log must write nothing more to the active one.
+     */
+    private boolean mustRoll;
     private @Nullable IOException failure;
     private boolean closed;
 
@@ -93,6 +98,7 @@ public final class Wal implements Closeable {
         this.active = found.active();
         this.nextBatch = found.nextBatch();
         this.lastBatchIsEmpty = found.lastBatchIsEmpty();
+        this.mustRoll = found.hasUnusedSegment();
         this.closedSegments.addAll(found.closedSegments());
         for (WalRecovery.Group group : found.groups()) {
             long indexMax = found.activeIndexMax().getOrDefault(group.group(), 0L);
@@ -132,11 +138,11 @@ public final class Wal implements Closeable {
                 preparer.discard();
                 boolean isNew = found.isEmpty();
                 if (isNew) {
-                    found.begin(newSegment(disk, preparer,
-                            new SegmentHeader(SegmentHeader.VERSION, identity,
-                                    found.nextSequence(), 0, 1,
-                                    Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES)),
-                            new BatchBuffer()));
+                    var header = new SegmentHeader(SegmentHeader.VERSION, identity,
+                            found.nextSequence(), 0, 1,
+                            Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES));
+                    found.begin(newSegment(disk, preparer, preparer.take(header.fileBytes()),
+                            header, new BatchBuffer()));
                 } else {
                     found.cut();
                 }
@@ -379,8 +385,7 @@ public final class Wal implements Closeable {
             return;
         }
         waitsForRoom = true;
-        if (!buffer.isSealed()
-                && active.end() + buffer.sealedBytes() > active.fileBytes()) {
+        if (!buffer.isSealed() && !fitsActiveSegment()) {
             roll();
         }
         writeBatch();
@@ -458,14 +463,18 @@ public final class Wal implements Closeable {
 
     private void endCleanly() throws WalFailedException {
         buffer.padding(active.format());
-        boolean hasRoom = active.end() + buffer.sealedBytes() <= active.fileBytes();
-        if (!lastBatchIsEmpty && hasRoom) {
+        if (!lastBatchIsEmpty && fitsActiveSegment()) {
             try {
                 writeBatch();
             } catch (WalFullException ignored) {
                 // The next start cuts an incomplete empty batch.
             }
         }
+    }
+
+    /** Whether the active segment can take the buffered records. */
+    private boolean fitsActiveSegment() {
+        return !mustRoll && active.end() + buffer.sealedBytes() <= active.fileBytes();
     }
 
     private void check(GroupTail tail, HardState hardState, List<Entry> entries) {
@@ -535,7 +544,7 @@ public final class Wal implements Closeable {
             try {
                 roll();
             } catch (WalFullException ignored) {
-                // The old segment can be used until it is full.
+                // The next force tries again, if the old segment cannot take its batch.
             }
         }
     }
@@ -550,13 +559,14 @@ public final class Wal implements Closeable {
             }
         }
         long needed = (long) SegmentHeader.BYTES + checkpoint.sealedBytes() + buffer.sealedBytes();
+        var header = new SegmentHeader(SegmentHeader.VERSION, identity,
+                active.header().sequence() + 1, active.end(), nextBatch,
+                Math.max(needed, config.segmentBytes()));
         ActiveSegment next;
         try {
-            next = newSegment(disk, preparer,
-                    new SegmentHeader(SegmentHeader.VERSION, identity,
-                            active.header().sequence() + 1, active.end(), nextBatch,
-                            Math.max(needed, config.segmentBytes())),
-                    checkpoint);
+            DiskFile blank = preparer.take(header.fileBytes());
+            mustRoll = true;
+            next = newSegment(disk, preparer, blank, header, checkpoint);
             active.file().close();
         } catch (DiskFullException e) {
             throw new WalFullException("no room for the next segment in " + directory, e);
@@ -569,19 +579,20 @@ public final class Wal implements Closeable {
         }
         closedSegments.addLast(new ClosedSegment(active.path(), indexMax));
         active = next;
+        mustRoll = false;
         nextBatch++;
     }
 
     /**
-     * Creates a segment with a durable header and first batch, and then gives it its name. The log
-     * only uses it after the directory's range file includes it. So the next start would notice if
-     * the segment were lost.
+     * Makes the blank {@code file} a segment with a durable header and first batch, and then gives
+     * it its name. This replaces the segment of an earlier attempt. The log only uses the segment
+     * after the directory's range file includes it. So the next start would notice if the segment
+     * were lost.
      */
-    private static ActiveSegment newSegment(Disk disk, SegmentPreparer preparer,
+    private static ActiveSegment newSegment(Disk disk, SegmentPreparer preparer, DiskFile file,
             SegmentHeader header, BatchBuffer first) throws IOException {
         Path path = preparer.directory().resolve(SegmentHeader.fileName(header.sequence()));
         RecordFormat format = header.format();
-        DiskFile file = preparer.take(header.fileBytes());
         boolean named = false;
         try {
             ByteBuffer batch = first.seal(format, SegmentHeader.BYTES, header.firstBatch());

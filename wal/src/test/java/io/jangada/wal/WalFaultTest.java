@@ -29,24 +29,6 @@ class WalFaultTest {
     private static final int ROUNDS = 12;
     private static final long SEED = 4;
 
-    /** Records the calls, of which one fails. */
-    private static final class OneFault implements DiskFaults {
-        private final List<DiskCall> calls = new ArrayList<>();
-        private final int at;
-        private final Optional<DiskFault> fault;
-
-        OneFault(int at, Optional<DiskFault> fault) {
-            this.at = at;
-            this.fault = fault;
-        }
-
-        @Override
-        public Optional<DiskFault> at(DiskCall call, Path path) {
-            calls.add(call);
-            return calls.size() - 1 == at ? fault : Optional.empty();
-        }
-    }
-
     /** Waits for room as a member does, which tries again. */
     private static final class Patient extends WalScript {
         Patient() {
@@ -68,7 +50,7 @@ class WalFaultTest {
         Patient script = new Patient();
         script.disk().faults(none);
         script.run(SEED, ROUNDS);
-        return none.calls;
+        return none.calls();
     }
 
     @Test
