@@ -21,7 +21,7 @@ import java.util.Optional;
  * <p>Belongs to the apply loop, or to the only thread that uses the store. {@link #finish} must end
  * the import; otherwise the store opens empty.
  */
-public final class HistoryImport {
+public final class HistoryImport implements AutoCloseable {
     private static final int BATCH_BYTES = 4 << 20;
     private static final int REVISION_BYTES = 17;
     private static final int SEPARATOR_AT = Long.BYTES;
@@ -30,6 +30,8 @@ public final class HistoryImport {
     private final MvccStore store;
     private final Backend backend;
     private BackendSnapshot written;
+    /** Whether {@link #written} is open. A snapshot must be closed only once. */
+    private boolean isHeld = true;
     private Batch pending = new Batch();
     private ChangeId last = ChangeId.NONE;
     private boolean ended;
@@ -162,10 +164,18 @@ public final class HistoryImport {
     }
 
     private void flush() {
-        written.close();
+        release();
         backend.write(pending);
         pending = new Batch();
         written = backend.snapshot();
+        isHeld = true;
+    }
+
+    private void release() {
+        if (isHeld) {
+            isHeld = false;
+            written.close();
+        }
     }
 
     /**
@@ -198,8 +208,18 @@ public final class HistoryImport {
                     Rows.number(finishedCompactRevision));
         }
         flush();
-        written.close();
+        release();
         store.replaced();
+    }
+
+    /**
+     * Gives up an import that has not finished. Until then, it keeps the backend's files open, even
+     * after the store is closed. Idempotent.
+     */
+    @Override
+    public void close() {
+        ended = true;
+        release();
     }
 
     /**

@@ -143,14 +143,16 @@ public final class SnapshotFile implements AutoCloseable {
     }
 
     /**
-     * Writes the content of the file, except the members, into a store, and finishes the import.
+     * Writes the content of the file, except the members, into a store, and finishes the import. If that fails, it closes the import.
      *
      * @throws SnapshotRefusedException if the file is not an intact database of etcd
      */
     public void restore(HistoryImport into, RevisionBump bump) throws IOException {
-        SnapshotImport visitor = new SnapshotImport(into);
-        visit(visitor);
-        visitor.finish(bump);
+        try (into) {
+            SnapshotImport visitor = new SnapshotImport(into);
+            visit(visitor);
+            visitor.finish(bump);
+        }
     }
 
     private void visit(BoltVisitor visitor) throws IOException {
