@@ -1,13 +1,19 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -15,76 +21,175 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renames a directory within its parent. Some directories cannot be renamed: an overlay file system refuses it for directories of a lower
- * layer (Linux: overlayfs.rst, redirect_dir), and a mount point cannot move. Then the content is copied, and the original content is
- * deleted once the copy is durable. Pure functions on the file system; they block.
+ * Moves, copies and deletes directories. Each change is durable when its method returns, and a repeated call finishes an interrupted one.
+ * If the disk cannot tell whether a file exists, a method throws; {@link Files#exists} would deny it.
+ *
+ * <p>Some directories cannot be renamed: an overlay file system refuses it for directories of a lower layer (Linux: overlayfs.rst,
+ * redirect_dir), and a mount point cannot move. Then the content is copied, and the original content is deleted once the copy is durable.
+ * Pure functions on the file system; they block.
  */
 final class DirectoryMove {
     private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryMove.class);
     private static final String UNFINISHED = ".copy";
+    private static final Disk DISK = new FileDisk();
 
     private DirectoryMove() {}
 
-    /**
-     * Moves {@code from} to {@code to}, and deletes the previous {@code to}. Does nothing if {@code from} is empty: an earlier attempt may
-     * have moved it.
-     */
+    /** Like {@link #move}, but deletes a previous {@code to}. */
     static void replace(Path from, Path to) throws IOException {
-        if (tree(from).size() == 1) {
-            return;
+        if (!isMoved(from, to)) {
+            delete(to);
         }
-        delete(to);
-        try {
-            Files.move(from, to);
-        } catch (IOException fixed) { // The type of the exception depends on the system.
-            LOGGER.info("cannot rename {}, copying it instead: {}", from, fixed.toString());
-            copy(from, to);
+        move(from, to);
+    }
+
+    /**
+     * Moves {@code from} to {@code to}. Afterwards, {@code from} is missing or empty.
+     *
+     * @throws FileAlreadyExistsException if {@code to} exists, and does not come from an earlier attempt
+     */
+    static void move(Path from, Path to) throws IOException {
+        if (!isMoved(from, to)) {
+            requireFree(from, to);
+            try {
+                DISK.rename(from, to);
+            } catch (IOException fixed) { // The type of the exception depends on the system.
+                LOGGER.info("cannot rename {}, copying it instead: {}", from, fixed.toString());
+                copy(from, to);
+            }
+        }
+        syncParents(from, to);
+        empty(from);
+    }
+
+    /**
+     * Moves {@code file} into another {@code directory} of the same disk.
+     *
+     * @throws FileAlreadyExistsException if the directory has a file of that name
+     */
+    static void moveInto(Path file, Path directory) throws IOException {
+        Path to = directory.resolve(name(file));
+        requireFree(file, to);
+        rename(file, to);
+    }
+
+    private static void requireFree(Path from, Path to) throws IOException {
+        if (DISK.exists(to)) {
+            throw new FileAlreadyExistsException(from.toString(), to.toString(),
+                    "both exist, move one of them away");
         }
     }
 
-    /** Copies the content of {@code from} to {@code to}, and then empties {@code from}. The directory {@code from} itself stays. */
-    static void copy(Path from, Path to) throws IOException {
-        FileDisk disk = new FileDisk();
-        Path copy = to.resolveSibling(to.getFileName() + UNFINISHED);
+    /** Whether {@code to} has every file that is left in {@code from}, with the same content. */
+    static boolean isMoved(Path from, Path to) throws IOException {
+        for (Path one : contents(from)) {
+            Path twin = to.resolve(name(one));
+            if (!DISK.exists(twin) || !isSame(one, twin)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isSame(Path one, Path twin) throws IOException {
+        BasicFileAttributes kind = attributes(one);
+        if (kind.isSymbolicLink()) {
+            return attributes(twin).isSymbolicLink()
+                    && Files.readSymbolicLink(one).equals(Files.readSymbolicLink(twin));
+        }
+        return kind.isDirectory() ? isMoved(one, twin) : Files.mismatch(one, twin) < 0;
+    }
+
+    /** Renames {@code from} in one atomic step. This replaces {@code to} if it is an empty directory. */
+    static void rename(Path from, Path to) throws IOException {
+        DISK.rename(from, to);
+        syncParents(from, to);
+    }
+
+    private static void syncParents(Path from, Path to) throws IOException {
+        DISK.syncDirectory(parent(to));
+        if (!parent(from).equals(parent(to))) {
+            DISK.syncDirectory(parent(from));
+        }
+    }
+
+    /** Copies {@code from}. The copy gets the name {@code to} when it is complete. */
+    private static void copy(Path from, Path to) throws IOException {
+        Path copy = to.resolveSibling(name(to) + UNFINISHED);
         delete(copy);
-        for (Path one : tree(from)) {
-            Path target = copy.resolve(from.relativize(one).toString());
-            if (Files.isDirectory(one)) {
-                disk.createDirectories(target);
-            } else {
-                Files.copy(one, target, StandardCopyOption.COPY_ATTRIBUTES);
+        copyContents(from, copy);
+        DISK.rename(copy, to);
+    }
+
+    /** Copies the content of {@code from} into {@code to}, which may be on another disk. This replaces files of the same name. */
+    static void copyContents(Path from, Path to) throws IOException {
+        DISK.createDirectories(to);
+        for (Path one : contents(from)) {
+            Path target = to.resolve(name(one));
+            BasicFileAttributes kind = attributes(one);
+            if (kind.isDirectory()) {
+                copyContents(one, target);
+                continue;
+            }
+            Files.copy(one, target, StandardCopyOption.COPY_ATTRIBUTES,
+                    StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
+            if (kind.isRegularFile()) {
                 try (FileChannel written = FileChannel.open(target, StandardOpenOption.WRITE)) {
                     written.force(true);
                 }
             }
         }
-        for (Path one : tree(copy)) {
-            if (Files.isDirectory(one)) {
-                disk.syncDirectory(one);
-            }
-        }
-        Files.move(copy, to);
-        disk.syncDirectory(Objects.requireNonNull(to.toAbsolutePath().getParent()));
-        for (Path one : tree(from).reversed()) {
-            if (!one.equals(from)) {
-                Files.delete(one);
-            }
-        }
+        DISK.syncDirectory(to);
     }
 
-    /** Deletes {@code tree} if it exists. */
+    /** Deletes {@code tree} if it exists. Does not follow links. */
     static void delete(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            for (Path one : tree(tree).reversed()) {
-                Files.delete(one);
-            }
+        if (DISK.exists(tree)) {
+            deleteAll(tree);
+            DISK.syncDirectory(parent(tree));
         }
     }
 
-    /** All files and directories under {@code top}, each directory before its content. */
-    private static List<Path> tree(Path top) throws IOException {
-        try (Stream<Path> all = Files.walk(top)) {
-            return all.toList();
+    private static void empty(Path directory) throws IOException {
+        if (DISK.exists(directory)) {
+            for (Path one : contents(directory)) {
+                deleteAll(one);
+            }
+            DISK.syncDirectory(directory);
         }
+    }
+
+    private static void deleteAll(Path tree) throws IOException {
+        if (attributes(tree).isDirectory()) {
+            for (Path one : contents(tree)) {
+                deleteAll(one);
+            }
+        }
+        DISK.delete(tree);
+    }
+
+    /** The files and directories in {@code directory}, sorted; none if it does not exist. */
+    static List<Path> contents(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.sorted().toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    /** The last part of {@code path}. */
+    static String name(Path path) {
+        return String.valueOf(path.getFileName());
+    }
+
+    /** The attributes of {@code path} itself, also if it is a link. */
+    static BasicFileAttributes attributes(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNull(path.toAbsolutePath().getParent());
     }
 }

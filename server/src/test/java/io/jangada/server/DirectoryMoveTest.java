@@ -4,6 +4,7 @@ package io.jangada.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.server.files.FileFaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,12 +42,36 @@ final class DirectoryMoveTest {
 
     /** The directory may be a mount point, or belong to a lower layer of an overlay. */
     @Test
-    void directoryThatCannotBeRenamedIsCopiedAndEmptied() throws Exception {
-        DirectoryMove.delete(to);
-        DirectoryMove.copy(from, to);
-        assertThat(from).isEmptyDirectory();
-        assertThat(to.resolve("deeper").resolve("file")).hasContent("new");
-        assertThat(folder).isDirectoryNotContaining("glob:**.copy");
+    void directoryThatCannotBeRenamedIsCopiedAndEmptiedWhateverFails(@TempDir Path work)
+            throws Exception {
+        new FileFaults(new Replacement(), work).interruptEachCall();
+    }
+
+    private record Replacement() implements FileFaults.Job {
+        @Override
+        public void prepare(Path folder) throws IOException {
+            fill(folder.resolve("disk/db"), "new");
+            Files.writeString(folder.resolve("disk/db/other"), "too");
+            fill(folder.resolve("disk/db.corrupt"), "old");
+        }
+
+        @Override
+        public void run(Path folder) throws IOException {
+            DirectoryMove.replace(folder.resolve("disk/db"), folder.resolve("disk/db.corrupt"));
+        }
+
+        @Override
+        public void check(Path folder) {
+            assertThat(folder.resolve("disk/db")).isEmptyDirectory();
+            assertThat(folder.resolve("disk/db.corrupt/deeper/file")).hasContent("new");
+            assertThat(folder.resolve("disk/db.corrupt/other")).hasContent("too");
+            assertThat(folder.resolve("disk")).isDirectoryNotContaining("glob:**.copy");
+        }
+
+        @Override
+        public boolean isFixed(Path path) {
+            return path.endsWith("db");
+        }
     }
 
     /** Runs only where this process may mount an overlay. */
