@@ -10,103 +10,102 @@ import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DirectoryLock;
+import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Converts the data directory of etcd into a member. The etcd must be stopped; its directory may also come from
  * {@code etcdutl snapshot restore}. {@link EtcdMember} says what the new member holds; this class makes and moves the files.
+ * {@link EtcdRollback} moves them back.
  *
- * <p>After an interrupted start, the next one continues or starts again:
+ * <p>Each step is durable before the next one begins:
  * <ol>
- * <li>{@code member.importing} is incomplete; it is deleted.
- * <li>{@code member.imported} is complete. From now on, the import is finished, not repeated.
- * <li>etcd's {@code member} is renamed to {@code member.etcd} and kept. If etcd's log is in another directory, its files move to a
- * subdirectory {@code etcd} there.
+ * <li>The new member is written in {@code member.importing}, and becomes {@code member.imported} when it is complete.
+ * <li>etcd's {@code member} is renamed to {@code member.etcd} and kept.
+ * <li>If the log has its own directory, etcd's files move to a subdirectory {@code etcd} there, and the new log takes their place.
  * <li>{@code member.imported} is renamed to {@code member}.
  * </ol>
  *
- * <p>For the starting thread.
+ * <p>After an interruption before step 2, the next start begins again: etcd may have run, and accepted writes, in the meantime. After a
+ * later interruption, the next start finishes the import. For the starting thread.
  */
 final class EtcdImport {
     private static final Logger LOGGER = LoggerFactory.getLogger(EtcdServer.class);
-    private static final String KEPT = "member.etcd";
 
     private final ServerConfig config;
+    private final ImportPlaces places;
     private final Path dataDir;
-    private final Path walDir;
     private final Path member;
     private final Path importing;
     private final Path imported;
-    private final FileDisk disk = new FileDisk();
+    private final Disk disk = new FileDisk();
 
     private EtcdImport(ServerConfig config) {
         this.config = config;
-        this.dataDir = config.dataDir().toAbsolutePath();
-        this.walDir = config.walDir().toAbsolutePath();
-        this.member = dataDir.resolve("member");
+        this.places = ImportPlaces.of(config);
+        this.dataDir = places.dataDir();
+        this.member = places.member();
         this.importing = dataDir.resolve("member.importing");
-        this.imported = dataDir.resolve("member.imported");
+        this.imported = places.imported();
     }
 
-    /** Whether the data directory has data of etcd, or an interrupted import. */
+    /** Whether the data directory has data of etcd, or an interrupted import or rollback. */
     static boolean isDue(ServerConfig config) throws IOException {
-        EtcdImport one = new EtcdImport(config);
-        return !DataDirectory.hasMember(one.dataDir)
-                && (Files.exists(one.imported) || Files.exists(one.database()));
+        return new EtcdImport(config).isDue();
+    }
+
+    private boolean isDue() throws IOException {
+        return disk.exists(places.returning()) || (!DataDirectory.hasMember(dataDir)
+                && (disk.exists(imported) || disk.exists(ImportPlaces.database(member))));
     }
 
     /**
      * Imports the data of etcd. Does nothing if {@linkplain #isDue there is none}.
      *
-     * @throws StartException if etcd uses the directory, or data is missing or damaged; nothing has changed then
+     * @throws StartException if etcd uses the directory, data is missing or damaged, or a rollback is unfinished; nothing has changed then
      * @throws IOException for the same reasons, or if the disk fails
      */
     static void run(ServerConfig config) throws StartException, IOException {
-        if (isDue(config)) {
-            new EtcdImport(config).run();
+        EtcdImport one = new EtcdImport(config);
+        if (one.isDue()) {
+            one.run();
         }
-    }
-
-    private Path database() {
-        return member.resolve("snap").resolve("db");
     }
 
     private void run() throws StartException, IOException {
-        if (Files.exists(imported)) {
-            DirectoryLock lock = DataDirectory.lock(imported, dataDir);
-            try {
-                finish();
-            } finally {
-                lock.close();
-            }
-            return;
+        if (disk.exists(places.returning())) {
+            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
+                    + " run jangada back-to-etcd again");
         }
-        LOGGER.info("importing the data of etcd data-dir={}", dataDir);
         refuseIfEtcdRuns();
         Path unfinished = importing.resolve("member");
-        if (Files.exists(unfinished)) {
+        if (disk.exists(unfinished)) {
             DataDirectory.lock(unfinished, dataDir).close();
         }
         DirectoryMove.delete(importing);
-        try (EtcdMember etcd = EtcdMember.open(config, database())) {
+        if (disk.exists(imported) && maybeResume()) {
+            return;
+        }
+        LOGGER.info("importing the data of etcd data-dir={}", dataDir);
+        refuseMountPoint();
+        refuseEarlierLog();
+        try (EtcdMember etcd = EtcdMember.open(config, ImportPlaces.database(member))) {
             make(etcd);
         }
     }
 
     /* etcd locks the files of its log with a kind of lock that other processes can see (etcd: lock_linux.go). */
     private void refuseIfEtcdRuns() throws StartException, IOException {
-        for (Path file : etcdLog()) {
+        for (Path file : ImportPlaces.etcdLog(places.walDir())) {
             try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE);
                     FileLock lock = open.tryLock()) {
                 if (lock == null) {
@@ -117,37 +116,71 @@ final class EtcdImport {
         }
     }
 
-    private List<Path> etcdLog() throws IOException {
-        if (!Files.isDirectory(walDir)) {
-            return List.of();
+    /** Finishes an interrupted import if etcd's member is out of use, and otherwise discards it. Returns whether it finished it. */
+    private boolean maybeResume() throws StartException, IOException {
+        DirectoryLock lock = DataDirectory.lock(imported, dataDir);
+        try {
+            Path kept = places.latest(ImportPlaces.KEPT_ETCD);
+            if (DirectoryMove.isMoved(member, kept)) {
+                places.requireEtcdLog(kept);
+                finish(kept);
+                return true;
+            }
+            // Earlier releases began step 3 before step 2 was durable.
+            if (places.isLogApart() && !ImportPlaces.etcdLog(places.keptLog()).isEmpty()) {
+                finish(places.next(ImportPlaces.KEPT_ETCD));
+                return true;
+            }
+            DirectoryMove.rename(imported, importing);
+            DirectoryMove.delete(importing);
+            return false;
+        } finally {
+            lock.close();
         }
-        try (Stream<Path> files = Files.list(walDir)) {
-            // An empty file with such a name is Jangada's own.
-            return files.filter(file -> EtcdLog.isFile(String.valueOf(file.getFileName()))
-                    && file.toFile().length() > 0).sorted().toList();
+    }
+
+    /* No directory can be renamed to a mount point (rename(2): EBUSY), so the last step would fail at each start. */
+    private void refuseMountPoint() throws StartException, IOException {
+        if (member.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && !Files.getAttribute(member, "unix:dev", LinkOption.NOFOLLOW_LINKS)
+                        .equals(Files.getAttribute(dataDir, "unix:dev"))
+                && !DirectoryMove.attributes(member).isSymbolicLink()) {
+            throw new StartException(member + " is a mount point, which the import cannot replace:"
+                    + " mount the volume as the data directory, with a directory member in it");
+        }
+    }
+
+    /* The new log would mix with the segments of an earlier one, and etcd's files with those that an earlier import has kept. */
+    private void refuseEarlierLog() throws StartException, IOException {
+        if (!places.isLogApart()) {
+            return;
+        }
+        for (Path file : DirectoryMove.contents(places.walDir())) {
+            String name = DirectoryMove.name(file);
+            boolean isJangadas = name.equals("member") || name.endsWith(".segments")
+                    || (name.endsWith(".wal") && !EtcdLog.isFile(name));
+            if (isJangadas
+                    || (file.equals(places.keptLog()) && !ImportPlaces.etcdLog(file).isEmpty())) {
+                throw new StartException(file + " is left from an earlier import: move it away");
+            }
         }
     }
 
     private void make(EtcdMember etcd) throws StartException, IOException {
+        Path made = importing.resolve("member");
         try (DataDirectory directory = DataDirectory.open(importing, etcd::identity)) {
-            boolean done = false;
             try {
-                Path made = importing.resolve("member");
                 try (MvccStore store = MvccStore
                         .open(RocksBackend.open(made.resolve("db"), RocksLimits.DEFAULT))) {
                     etcd.writeState(store);
                 }
-                writeLog(made.resolve("wal"), directory.identity(), etcd);
+                writeLog(places.logIn(made), directory.identity(), etcd);
                 disk.syncDirectory(made);
-                Files.move(made, imported, StandardCopyOption.ATOMIC_MOVE);
-                disk.syncDirectory(dataDir);
-                done = true;
-                finish();
+                DirectoryMove.rename(made, imported);
             } finally {
-                if (!done) {
-                    DirectoryMove.delete(importing);
-                }
+                DirectoryMove.delete(importing);
             }
+            finish(places.next(ImportPlaces.KEPT_ETCD));
         }
     }
 
@@ -160,52 +193,24 @@ final class EtcdImport {
         }
     }
 
-    /** Replaces etcd's data by the imported member. May be repeated. */
-    private void finish() throws IOException {
-        DirectoryMove.delete(importing);
-        if (Files.exists(member)) {
-            Path kept = kept();
-            DirectoryMove.replace(member, kept);
-            LOGGER.info("kept the original data of etcd directory={}", kept);
-        }
-        if (!walDir.startsWith(member)) {
+    /** Takes the steps 2 to 4. May be repeated. */
+    private void finish(Path kept) throws IOException {
+        DirectoryMove.move(member, kept);
+        LOGGER.info("kept the original data of etcd directory={}", kept);
+        if (places.isLogApart()) {
             moveLog();
         }
-        Files.move(imported, member, StandardCopyOption.ATOMIC_MOVE);
-        disk.syncDirectory(dataDir);
+        DirectoryMove.rename(imported, member);
         LOGGER.info("imported the data of etcd data-dir={}", dataDir);
     }
 
-    /* An existing directory is from an earlier import. */
-    private Path kept() {
-        Path kept = dataDir.resolve(KEPT);
-        for (int i = 2; Files.exists(kept); i++) {
-            kept = dataDir.resolve(KEPT + "-" + i);
-        }
-        return kept;
-    }
-
-    /** Moves the new log into {@code --wal-dir}, and etcd's log into a subdirectory there. */
     private void moveLog() throws IOException {
-        Path made = imported.resolve("wal");
-        if (!Files.exists(made)) {
-            return;
+        disk.createDirectories(places.keptLog());
+        for (Path file : ImportPlaces.etcdLog(places.walDir())) {
+            DirectoryMove.moveInto(file, places.keptLog());
         }
-        Path kept = walDir.resolve("etcd");
-        for (Path file : etcdLog()) {
-            disk.createDirectories(kept);
-            Files.move(file, kept.resolve(String.valueOf(file.getFileName())));
-        }
-        try (Stream<Path> files = Files.list(made)) {
-            for (Path file : files.toList()) {
-                Path copy = walDir.resolve(String.valueOf(file.getFileName()));
-                Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-                try (FileChannel written = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-                    written.force(true);
-                }
-            }
-        }
-        disk.syncDirectory(walDir);
+        Path made = places.logIn(imported);
+        DirectoryMove.copyContents(made, places.walDir());
         DirectoryMove.delete(made);
     }
 }

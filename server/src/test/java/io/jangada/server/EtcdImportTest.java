@@ -60,7 +60,7 @@ class EtcdImportTest {
     private Path folder;
 
     /** Extracts the directory {@code name} into {@code folder}, as etcd left it. */
-    private static Path extract(String name, Path folder) throws IOException {
+    static Path extract(String name, Path folder) throws IOException {
         try (InputStream packed = EtcdImportTest.class
                 .getResourceAsStream("/etcd/" + name + ".zip");
                 ZipInputStream in = new ZipInputStream(Objects.requireNonNull(packed))) {
