@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.command.AlarmCommand;
 import io.jangada.cli.command.AuthCommand;
+import io.jangada.cli.command.BackToEtcdCommand;
 import io.jangada.cli.command.BenchCommand;
 import io.jangada.cli.command.CheckCommand;
 import io.jangada.cli.command.CompactionCommand;
@@ -56,7 +57,7 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
     private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
-            BenchCommand.class);
+            BenchCommand.class, BackToEtcdCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);
     private static final List<Class<?>> OF_THE_BUILD = List.of(TrainCommand.class,

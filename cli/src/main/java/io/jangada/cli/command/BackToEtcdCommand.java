@@ -1,0 +1,48 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.command;
+
+import io.jangada.server.EtcdRollback;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.ServerConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Undoes the import of etcd's data directory. */
+@Command(name = "back-to-etcd", description = "Give a stopped member's data directory back to etcd, as it was before the import. etcd lacks all writes since then. Deletes nothing.", mixinStandardHelpOptions = true)
+public final class BackToEtcdCommand implements Callable<Integer> {
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "The data directory of a stopped member.")
+    private String dataDir = "";
+
+    @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if it has one.")
+    private String walDir = "";
+
+    @Override
+    public Integer call() throws ConfigException, StartException {
+        ServerConfig.Builder builder = ServerConfig.builder("stopped", Path.of(dataDir));
+        if (!walDir.isEmpty()) {
+            builder.walDir(Path.of(walDir));
+        }
+        ServerConfig config = builder.build();
+        Optional<Path> kept = EtcdRollback.run(config);
+        if (kept.isEmpty()) {
+            System.out.println(dataDir + " already has the data of etcd");
+            return 0;
+        }
+        System.out.println(dataDir + " has the data of etcd again, as it was before the import");
+        System.out.println("etcd lacks all later writes, and all later changes of leases, users and"
+                + " members. Do the same on every member before you start etcd.");
+        System.out.println("Jangada's data is kept. To save it: jangada snapshot save --data-dir "
+                + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
+        return 0;
+    }
+
+    private static String walFlag(Path walDir, Path kept) {
+        Path keptLog = walDir.toAbsolutePath().resolve(String.valueOf(kept.getFileName()));
+        return Files.isDirectory(keptLog) ? " --wal-dir " + keptLog : "";
+    }
+}
