@@ -110,6 +110,11 @@ class EtcdImportTest {
                     .isEqualTo(1);
             assertThat(put(member)).isEqualTo(9);
         }
+        try (DataDirectory imported = DataDirectory.open(data,
+                () -> DataDirectory.Identity.of(config))) {
+            assertThat(imported.identity().origin().isNewCluster()).as("a restored origin")
+                    .isTrue();
+        }
         assertThat(data.resolve("member.etcd/snap/db")).hasBinaryContent(database);
         assertThat(data.resolve("member.etcd/wal").resolve(LOG)).exists();
         assertThat(data.resolve("member.importing")).doesNotExist();

@@ -15,11 +15,14 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.Command;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -218,6 +221,29 @@ class ForcedClusterTest {
                 .hasMessageStartingWith("cannot force a new cluster: ")
                 .hasMessageContaining(reason);
         assertThat(identity(config)).isEqualTo(before);
+    }
+
+    /** After damage to its state, the member would install that file, and return to the old cluster's data and members. */
+    @Test
+    void snapshotFileBeyondTheLogIsDeleted() throws Exception {
+        try (Machines machines = new Machines(folder, 1)) {
+            machines.serve(0);
+            machines.stop(0);
+            ServerConfig config = machines.config(0);
+            DataDirectory.Identity identity = identity(config);
+            Path directory = config.dataDir().resolve("member/snap");
+            try (SnapshotStore snapshots = SnapshotStore.open(new FileDisk(), directory,
+                    new WalIdentity(identity.clusterId(), identity.memberId()), 1);
+                    SnapshotWriter out = snapshots.begin(EtcdServer.GROUP, new EntryId(9, 9_000),
+                            ConfState.ofVoters(List.of(1L, 2L)), 0)) {
+                out.commit();
+            }
+            assertThat(directory).isNotEmptyDirectory();
+
+            ForcedCluster.begin(config);
+
+            assertThat(directory).isEmptyDirectory();
+        }
     }
 
     @Test
