@@ -119,6 +119,8 @@ final class DataDirectory implements AutoCloseable {
                 beginning.check();
             }
             disk.createDirectories(directory);
+            // An import or a restore may have ended before the name of its result was durable.
+            disk.syncDirectory(dataDir);
             disk.protect(directory);
             DirectoryLock lock = lock(directory, dataDir);
             boolean opened = false;
@@ -148,6 +150,10 @@ final class DataDirectory implements AutoCloseable {
 
     private static void refuseForeignData(Path dataDir) throws StartException, IOException {
         Path directory = dataDir.resolve("member");
+        if (!hasMember(dataDir) && new FileDisk().exists(dataDir.resolve(Restoration.UNFINISHED))) {
+            throw new StartException("data directory " + dataDir + " has an unfinished restore:"
+                    + " run it again, or delete " + Restoration.UNFINISHED + " there");
+        }
         if (!hasMember(dataDir) && Files.isDirectory(directory) && !hasNoMember(directory)) {
             throw new StartException("data directory " + dataDir
                     + " has data that is not Jangada's: choose another --data-dir");

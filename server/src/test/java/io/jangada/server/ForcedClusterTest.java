@@ -78,7 +78,7 @@ class ForcedClusterTest {
         }
     }
 
-    private static void appendPut(ServerConfig config, String key, String value) throws Exception {
+    static void appendPut(ServerConfig config, String key, String value) throws Exception {
         append(config, id -> new Command(id, Bytes.wrap(InternalRaftRequest.newBuilder()
                 .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8(value)))
