@@ -203,32 +203,42 @@ public final class Applier implements StateMachine<ApplyResult> {
 
     @Override
     public void initialize(AppliedState first) {
-        ApplyBatch batch = store.beginBatch();
-        initialMembers.forEach(member -> Members.put(batch, member));
-        membersChanged(batch);
-        commit(batch, first);
+        commit(batch -> {
+            initialMembers.forEach(member -> Members.put(batch, member));
+            membersChanged(batch);
+            return first;
+        });
     }
 
     @Override
     public List<ApplyResult> apply(List<Command> commands) {
         List<ApplyResult> results = new ArrayList<>(commands.size());
         List<Runnable> effects = new ArrayList<>();
-        ApplyBatch batch = store.beginBatch();
-        long answerBytes = 0;
-        endsBatch = false;
-        while (results.size() < commands.size() && !endsBatch) {
-            ApplyResult result = apply(batch, commands.get(results.size()), effects);
-            results.add(result);
-            answerBytes += result.bytes() + allowance.takenBytes();
-            endsBatch |= batch.eventBytes() + answerBytes >= HELD_BYTES_MAX;
-        }
-        commit(batch, new AppliedState(commands.get(results.size() - 1).id(),
-                applied.confState()));
+        commit(batch -> {
+            long answerBytes = 0;
+            endsBatch = false;
+            while (results.size() < commands.size() && !endsBatch) {
+                ApplyResult result = apply(batch, commands.get(results.size()), effects);
+                results.add(result);
+                answerBytes += result.bytes() + allowance.takenBytes();
+                endsBatch |= batch.eventBytes() + answerBytes >= HELD_BYTES_MAX;
+            }
+            return new AppliedState(commands.get(results.size() - 1).id(), applied.confState());
+        });
         effects.forEach(Runnable::run);
         return results;
     }
 
-    private void commit(ApplyBatch batch, AppliedState state) {
+    /** Commits one batch with the writes of {@code changes}, and with the applied state that it returns. */
+    private void commit(Function<ApplyBatch, AppliedState> changes) {
+        ApplyBatch batch = store.beginBatch();
+        AppliedState state;
+        try {
+            state = changes.apply(batch);
+        } catch (RuntimeException stops) {
+            batch.abort(); // An open batch keeps the database open, and this process could not start the member again.
+            throw stops;
+        }
         batch.putMeta(AppliedRecord.NAME, AppliedRecord.encode(state, rules.version()));
         auth.publish(); // Before the commit: new data must not be readable by old permissions.
         batch.commit();
@@ -492,12 +502,14 @@ public final class Applier implements StateMachine<ApplyResult> {
 
     @Override
     public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
-        ApplyBatch batch = store.beginBatch();
-        MemberChanges.apply(batch, change, result);
-        membersChanged(batch);
-        List<AlarmMember> raised = cacheAlarms(Members.alarms(batch));
-        commit(batch, new AppliedState(id, result));
-        observer.alarms(raised);
+        List<AlarmMember> raised = new ArrayList<>();
+        commit(batch -> {
+            MemberChanges.apply(batch, change, result);
+            membersChanged(batch);
+            raised.addAll(cacheAlarms(Members.alarms(batch)));
+            return new AppliedState(id, result);
+        });
+        observer.alarms(List.copyOf(raised));
     }
 
     @Override
@@ -509,8 +521,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     public void restore(AppliedState at, InputStream in) throws IOException {
         store.restore(in);
         recoverFromStore();
-        ApplyBatch batch = store.beginBatch();
-        commit(batch, at);
+        commit(batch -> at);
         store.persist();
         observer.restored();
     }

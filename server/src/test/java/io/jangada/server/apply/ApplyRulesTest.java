@@ -110,6 +110,7 @@ class ApplyRulesTest {
         assertThatThrownBy(() -> log.apply(request)).isInstanceOf(UnknownVersionException.class)
                 .hasMessageContaining("versions 1 and 2");
         assertThat(log.store().revision()).isEqualTo(revision);
+        log.store().beginBatch().abort(); // Throws if the batch of the entry is still open.
     }
 
     @ParameterizedTest
