@@ -6,6 +6,7 @@ import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Batch;
+import io.jangada.mvcc.backend.Change;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
@@ -58,6 +59,8 @@ public final class RocksBackend implements Backend {
      */
     private static final double KEPT_FROM_SCANS = 0.5;
     private static final long MANIFEST_BYTES_MAX = 16L << 20;
+    /** RocksDB gets a larger batch row by row. Its encoding would hold each deleted key four more times in the heap. */
+    private static final long ENCODED_BYTES_MAX = 8L << 20;
     /**
      * By default, RocksDB would reserve 4 MiB for this file at once, or all remaining space, and
      * then have none for its next files.
@@ -274,7 +277,13 @@ public final class RocksBackend implements Backend {
     }
 
     private void writeHeld(Batch batch) {
-        try (WriteBatch encoded = new WriteBatch(BatchEncoding.of(batch, familyIds))) {
+        boolean isLarge = batch.bytes() > ENCODED_BYTES_MAX;
+        try (WriteBatch encoded = isLarge
+                ? new WriteBatch()
+                : new WriteBatch(BatchEncoding.of(batch, familyIds))) {
+            if (isLarge) {
+                addRows(batch, encoded);
+            }
             room.await(encoded.getDataSize(), () -> database.write(writeOptions, encoded));
         } catch (RocksDBException failed) {
             throw failure("write of " + batch.bytes() + " bytes", failed);
@@ -284,6 +293,19 @@ public final class RocksBackend implements Backend {
         if (writtenBytes >= sizeStepBytes) {
             writtenBytes = 0;
             refreshSizes();
+        }
+    }
+
+    private void addRows(Batch batch, WriteBatch to) throws RocksDBException {
+        for (Table table : Table.ALL) {
+            ColumnFamilyHandle family = families.get(table.number());
+            for (Batch.Row row : batch.log(table)) {
+                switch (row.change()) {
+                    case Change.Put put ->
+                        to.put(family, row.key().toByteArray(), put.value().toByteArray());
+                    case Change.Delete ignored -> to.delete(family, row.key().toByteArray());
+                }
+            }
         }
     }
 
