@@ -7,10 +7,12 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,8 @@ import java.util.stream.Stream;
  */
 public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted,
         List<RangeRequest> compared) {
+
+    private static final int PAGE_BYTES = 1 << 20;
 
     /** Copies the lists. */
     public HeldRanges {
@@ -130,5 +134,26 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
         } catch (RequestRejected rejected) { // Other errors are reported when the entry is applied.
             return rejected.error() != EtcdError.REQUEST_TOO_LARGE;
         }
+    }
+
+    /** Whether the programs of versions 1 and 2 can delete the ranges in {@code bytesMax}. Event loops must not call it. */
+    boolean fitOlderDeletions(ReadView view, long bytesMax) {
+        long leftBytes = bytesMax;
+        for (RangeRequest range : deleted) {
+            RangeRequest rest = range;
+            RangePage page;
+            do {
+                page = RangeReader.page(view, rest, 0, PAGE_BYTES);
+                leftBytes -= EntryMemory.olderDeletionBytes(page.keyValues().size(),
+                        page.keyValues().stream().mapToLong(kv -> kv.key().size()).sum());
+                if (leftBytes < 0) {
+                    return false;
+                }
+                rest = page.hasMore()
+                        ? RangeReader.after(rest, page.keyValues().getLast().key())
+                        : rest;
+            } while (page.hasMore());
+        }
+        return true;
     }
 }

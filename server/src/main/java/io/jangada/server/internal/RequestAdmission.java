@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 public record RequestAdmission(long ownBytes) {
     private static final Logger LOGGER = LoggerFactory.getLogger(RequestAdmission.class);
-    /** The program of version 1 has a quarter of its heap for an entry, where later ones have half. */
-    private static final int FIRST_VERSION_SHARE = 2;
+    /** From this version on, an entry needs no more memory than its allowance says, and the smallest member limits that. */
+    static final int BOUNDED_VERSION = 3;
 
     /**
      * Whether {@code held} needs no check against the state.
@@ -28,7 +28,7 @@ public record RequestAdmission(long ownBytes) {
      * @param answerBytesMax this member's memory for returned key-values
      */
     public boolean surelyAdmits(HeldRanges held, long valueBytesMax, long answerBytesMax) {
-        long bytesMax = Math.min(ownBytes, EntryMemory.UNPUBLISHED_BYTES / FIRST_VERSION_SHARE);
+        long bytesMax = Math.min(ownBytes, EntryMemory.UNPUBLISHED_BYTES);
         return held.compared().isEmpty()
                 && held.surelyFit(valueBytesMax, Math.min(answerBytesMax, bytesMax));
     }
@@ -40,8 +40,10 @@ public record RequestAdmission(long ownBytes) {
      */
     public boolean admits(HeldRanges held, ReadView view, long answerBytesMax) {
         long bytesMax = bytesMax(view);
-        return held.fit(view, answerBytesMax, bytesMax) && (Applier.version(view) > 1
-                || held.inFirstVersion().fit(view, bytesMax, bytesMax));
+        int version = Applier.version(view);
+        return held.fit(view, answerBytesMax, bytesMax)
+                && (version >= BOUNDED_VERSION || held.fitOlderDeletions(view, bytesMax))
+                && (version > 1 || held.inFirstVersion().fit(view, bytesMax, bytesMax));
     }
 
     /** Logs the limit for a request that was not admitted. The client gets only etcd's error, which names none. */
@@ -55,7 +57,6 @@ public record RequestAdmission(long ownBytes) {
     }
 
     long bytesMax(ReadView view) {
-        long smallest = Math.min(ownBytes, EntryMemory.ofSmallest(Members.all(view)));
-        return Applier.version(view) > 1 ? smallest : smallest / FIRST_VERSION_SHARE;
+        return Math.min(ownBytes, EntryMemory.ofSmallest(Members.all(view)));
     }
 }

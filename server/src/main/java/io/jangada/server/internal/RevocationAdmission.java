@@ -7,6 +7,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,7 +20,6 @@ import java.util.function.Consumer;
 public final class RevocationAdmission {
     private static final RequestAdmission ADMISSION = new RequestAdmission(
             Allowance.ENTRY_BYTES_MAX);
-    private static final int PARTS_FIT_VERSION = 3;
     /** Version 2 deletes this many keys in one entry. */
     private static final int SECOND_VERSION_KEYS_MAX = 100_000;
 
@@ -32,7 +32,7 @@ public final class RevocationAdmission {
         try (ReadView view = member.store().view()) {
             version = Applier.version(view);
         }
-        if (version >= PARTS_FIT_VERSION) {
+        if (version >= RequestAdmission.BOUNDED_VERSION) {
             admitted.run();
             return;
         }
@@ -71,9 +71,10 @@ public final class RevocationAdmission {
             if (!isFirstVersion && ++count > SECOND_VERSION_KEYS_MAX) {
                 break;
             }
-            leftBytes -= isFirstVersion
-                    ? Allowance.bytes(1, view.get(key).map(KeyValue::encodedBytes).orElse(0))
-                    : Allowance.deletionBytes(1, key.size());
+            leftBytes -= EntryMemory.olderDeletionBytes(1, key.size());
+            if (isFirstVersion) {
+                leftBytes -= view.get(key).map(KeyValue::encodedBytes).orElse(0);
+            }
             if (leftBytes < 0) {
                 return false;
             }

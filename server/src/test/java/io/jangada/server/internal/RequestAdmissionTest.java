@@ -28,13 +28,23 @@ class RequestAdmissionTest {
 
     @Test
     void smallestMemberDecides() {
-        try (AppliedLog log = new AppliedLog(2)) {
+        try (AppliedLog log = new AppliedLog(3)) {
             log.fill(100, 10, 0);
             log.apply(publish(1, LARGE));
             log.apply(publish(2, 61_000));
             assertThat(admits(log, DELETION)).isTrue();
             log.apply(publish(2, 60_000));
             assertThat(admits(log, DELETION)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void olderProgramsNeedMoreCopiesOfADeletedKey(int version, boolean admits) {
+        try (AppliedLog log = new AppliedLog(version)) {
+            log.apply(AppliedLog.put("k".repeat(10_000), 0, 0));
+            log.apply(publish(2, 60_000));
+            assertThat(admits(log, DELETION)).isEqualTo(admits);
         }
     }
 

@@ -98,9 +98,9 @@ class RevocationTest {
         assertNextLeaseIsWhole();
     }
 
-    /** Version 1 also holds the values, and has half of the memory. */
+    /** Version 1 also holds the values. */
     @ParameterizedTest
-    @CsvSource({"1, 6000", "2, 1000"})
+    @CsvSource({"1, 1500", "2, 1000"})
     void leaseThatAnOlderVersionCannotHoldStaysUntilTheUpgrade(int version, long entryBytesMax)
             throws Exception {
         one = new OneVoter(version, new ApplyObserver() {});

@@ -11,16 +11,28 @@ import java.util.List;
  */
 public final class EntryMemory {
     /**
-     * For a member that has published none: it runs an older version, or has never served. The value is that of a heap of 128 MiB. To
+     * For a member that has published none: it runs an older version, or has never served. A heap of 128 MiB has that much. To
      * change it, raise the version of the state.
      */
-    public static final long UNPUBLISHED_BYTES = 64L << 20;
+    public static final long UNPUBLISHED_BYTES = 32L << 20;
+    /** The part of the heap that the store's cache, the old values of events and the program itself take, whatever its size. */
+    private static final long FIXED_BYTES = 48L << 20;
 
     private EntryMemory() {}
 
-    /** The memory of a member in this process: half of the heap. */
+    /** The memory of a member in this process: half of the heap beyond its fixed part, but at least an eighth of the heap. */
     public static long ofProcess() {
-        return Math.min(Allowance.ENTRY_BYTES_MAX, Runtime.getRuntime().maxMemory() / 2);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return Math.min(Allowance.ENTRY_BYTES_MAX,
+                Math.max(heapBytes / 8, (heapBytes - FIXED_BYTES) / 2));
+    }
+
+    /**
+     * The memory in which the programs of versions 1 and 2 delete keys. They need three times as many copies of each key as
+     * {@link Allowance#deletionBytes} estimates, since they encode the whole batch in the heap.
+     */
+    public static long olderDeletionBytes(long count, long keyBytes) {
+        return Allowance.deletionBytes(count, 3 * keyBytes);
     }
 
     /** The memory of the smallest one of {@code members}. */
