@@ -107,7 +107,6 @@ final class BulkKeys {
 
     /** Deletes as many keys as {@code receiver} admits. */
     void delete(MemberProcess receiver) {
-        ledger.forgetCount(all());
         int deleted = largestAdmitted(count -> requests.send(receiver,
                 "deletion of " + count + " keys",
                 kv -> kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(next(count).getKey())
@@ -116,14 +115,13 @@ final class BulkKeys {
         ledger.expectCount(all(), shape.keyCount - first);
     }
 
-    /** Revokes the lease, which deletes all keys that are left. */
-    void revoke(MemberProcess receiver) {
-        ledger.forgetCount(all());
+    /** Revokes the lease, which deletes all keys that are left. Returns false if {@code receiver} refuses for the sake of older members. */
+    boolean revoke(MemberProcess receiver) {
         try {
-            assertThat(requests.send(receiver, "revocation with " + left() + " keys",
-                    kv -> leases(kv)
-                            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())))
-                    .isTrue();
+            if (!requests.send(receiver, "revocation with " + left() + " keys", kv -> leases(kv)
+                    .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()))) {
+                return false;
+            }
         } catch (StatusRuntimeException failed) {
             if (!Calls.is(failed, EtcdError.LEASE_NOT_FOUND)) { // An earlier attempt has revoked it.
                 throw failed;
@@ -131,6 +129,7 @@ final class BulkKeys {
         }
         first = shape.keyCount;
         ledger.expectCount(all(), 0);
+        return true;
     }
 
     private int largestAdmitted(IntPredicate isCarriedOut) {

@@ -37,14 +37,9 @@ final class Ledger {
         absent.add(key);
     }
 
-    /** Records the number of keys in a range that is too large to be read. */
+    /** Records the number of keys in a range that is too large to be read. It replaces an earlier record of that range. */
     void expectCount(RangeRequest range, long count) {
         counts.put(range, count);
-    }
-
-    /** Drops the record of {@code range}. Call it before a request that may change the range. */
-    void forgetCount(RangeRequest range) {
-        counts.remove(range);
     }
 
     /** Asserts that {@code member} keeps all promises. Clients may go on writing. */

@@ -53,11 +53,12 @@ final class MixedCluster {
         void run(MixedCluster cluster) throws IOException, InterruptedException;
     }
 
-    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(40);
     private static final int WRITES_A_STEP = 10;
     private static final String VOTES_AGAIN = "member has caught up and votes again";
     private static final String STARTS_AGAIN = "the member starts again";
+    private static final String NEEDS_SNAPSHOT = "needs a snapshot";
     private static final String VERSION_RAISED = "all members know a newer version";
 
     private final long beginNanos = System.nanoTime();
@@ -102,6 +103,7 @@ final class MixedCluster {
                 script.run(cluster);
                 cluster.finish();
             } catch (AssertionError | StatusRuntimeException failed) {
+                cluster.print("failed: " + failed.getMessage());
                 throw new AssertionError(
                         failed.getMessage() + "\nThe members' logs and data are in "
                                 + folder + ". Their logs end with:\n" + cluster.members.stream()
@@ -245,9 +247,10 @@ final class MixedCluster {
         for (MemberProcess member : members) {
             assertThat(revision(member)).as("the revision of %s", name(member))
                     .isGreaterThanOrEqualTo(revision);
-            HashKVResponse hash = MaintenanceGrpc.newBlockingStub(member.channel())
-                    .withDeadlineAfter(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
-                    .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
+            HashKVResponse hash = Calls.answered(member, kv -> MaintenanceGrpc
+                    .newBlockingStub(kv.getChannel())
+                    .withDeadline(kv.getCallOptions().getDeadline())
+                    .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()));
             hashes.add(hash.getHash() + " from revision " + hash.getCompactRevision());
         }
         assertThat(hashes).as("the members' hashes at revision %s", revision)
@@ -266,8 +269,7 @@ final class MixedCluster {
         load.close();
         assertAgreement();
         members.forEach(ledger::assertKeptBy);
-        assertThat(members.stream().filter(member -> member.logged().contains(STARTS_AGAIN))
-                .map(MixedCluster::name)).as("members that have restarted by themselves").isEmpty();
+        members.forEach(MixedCluster::assertRestartedOnlyForSnapshots);
         if (members.stream().allMatch(this::isUpgraded)) {
             for (MemberProcess member : members) {
                 stop(member);
@@ -276,6 +278,16 @@ final class MixedCluster {
             }
         }
         print("passed: " + ledger);
+    }
+
+    /* A member with an empty state starts again in its process if the log does not tell it how to apply an entry (ADR 13). */
+    private static void assertRestartedOnlyForSnapshots(MemberProcess member) {
+        assertThat(lineCount(member, STARTS_AGAIN)).as("restarts of %s by itself", name(member))
+                .isLessThanOrEqualTo(lineCount(member, NEEDS_SNAPSHOT));
+    }
+
+    private static long lineCount(MemberProcess member, String text) {
+        return member.logged().lines().filter(line -> line.contains(text)).count();
     }
 
     private static int storedVersion(MemberProcess stopped) {

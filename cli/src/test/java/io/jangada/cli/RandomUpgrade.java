@@ -2,6 +2,7 @@
 package io.jangada.cli;
 
 import static io.jangada.cli.Release.THIS_BUILD;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.cli.BulkKeys.Shape;
 import io.jangada.cli.MixedCluster.Heap;
@@ -77,10 +78,11 @@ final class RandomUpgrade {
             bulk.ifPresent(this::sendBulkRequest);
             // A fault could hide a difference, since a wiped member gets the state of another.
             cluster.assertAgreement();
+            cluster.awaitReady();
             maybeFault();
             maybeGoBack();
         } while (!isComplete());
-        bulk.ifPresent(keys -> keys.revoke(any(cluster::isUpgraded)));
+        bulk.ifPresent(keys -> assertThat(keys.revoke(any(cluster::isUpgraded))).isTrue());
     }
 
     private boolean isComplete() {

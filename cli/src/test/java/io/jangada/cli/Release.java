@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A program that a member can run: an earlier release, or this build.
+ * A program that a member can run: an earlier release, or this build. Immutable.
  *
  * @param name the short name of its commit
  * @param version its {@link Applier#VERSION}

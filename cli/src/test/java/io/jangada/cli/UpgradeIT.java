@@ -69,7 +69,8 @@ class UpgradeIT {
         MixedCluster.run(folder, earlier, THREE, List.of(), cluster -> {
             MemberProcess wiped = cluster.members().getFirst();
             replaceDisk(cluster, wiped);
-            BulkKeys.put(cluster, wiped, BulkKeys.Shape.MANY_KEYS).revoke(wiped);
+            MemberProcess old = cluster.members().getLast();
+            assertThat(BulkKeys.put(cluster, old, BulkKeys.Shape.MANY_KEYS).revoke(old)).isTrue();
         });
     }
 
