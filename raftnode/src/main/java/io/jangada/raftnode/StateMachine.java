@@ -11,7 +11,9 @@ import java.util.List;
 /**
  * The application's part of a group: the log's commands change its state. The same commands must
  * give the same state and the same results on every member (Raft thesis 3.5). So it must depend
- * only on the state and the command, not on clocks or random numbers.
+ * only on the state and the command, not on clocks or random numbers. Every member must keep the
+ * whole state: any voter may become the leader, and then its snapshot replaces the state of a member
+ * that lags.
  *
  * <p>One thread at a time calls it. The thread that starts the group calls {@link #recover},
  * {@link #initialize} and the first {@link #restore}; the apply loop makes all later calls. If

@@ -10,8 +10,10 @@ import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.EmptyState;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.FileDisk;
@@ -92,11 +94,12 @@ public final class StoppedMember {
         };
         try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
                 RocksLimits.DEFAULT, ignored -> {}, noWaiting, Applier::check))) {
-            GroupExport log = new StoppedHost(new FileDisk(),
+            StoppedHost host = new StoppedHost(new FileDisk(),
                     new WalIdentity(identity.clusterId(), identity.memberId()), walDirectory,
-                    copy.resolve("snap")).applyWholeLog(EtcdServer.GROUP,
-                            new Applier(store, EtcdServer.members(identity),
-                                    new ApplyObserver() {}));
+                    copy.resolve("snap"));
+            EmptyState.begin(store, host.disk(), walDirectory, host.identity(), false);
+            GroupExport log = host.applyWholeLog(EtcdServer.GROUP,
+                    new Applier(store, EtcdServer.members(identity), new ApplyObserver() {}));
             try (ReadView view = store.view()) {
                 if (Applier.applied(view).index() == 0) {
                     throw new StartException("the member has no state yet");
@@ -104,6 +107,8 @@ public final class StoppedMember {
                 SnapshotFile.write(view, file);
             }
             return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount());
+        } catch (UnknownVersionException unknown) {
+            throw new StartException(unknown.getMessage() + ": save another member", unknown);
         }
     }
 

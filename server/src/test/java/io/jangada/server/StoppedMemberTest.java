@@ -9,6 +9,9 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RequestOp;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.Table;
@@ -19,6 +22,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
@@ -27,6 +31,8 @@ import io.jangada.raftnode.Command;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.EmptyState;
+import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -119,6 +125,47 @@ class StoppedMemberTest {
                     new Entry(term, index + 2, EntryType.NORMAL, Bytes.EMPTY), put.entry()));
             wal.force();
             return put.id();
+        }
+    }
+
+    /** Version 1 refuses the deep transaction, and version 2 applies it. The log has the format of version 2, and no entry that says so. */
+    @Test
+    void emptyStateOfAnEarlierReleaseAppliesTheLogByItsVersion() throws Exception {
+        Path data = folder.resolve("data");
+        writeDeepTransaction(data);
+        assertThat(restored(save(data), LAST)).isEqualTo(LAST);
+    }
+
+    @Test
+    void memberThatDoesNotKnowItsClustersVersionIsNotSaved() throws Exception {
+        Path data = folder.resolve("data");
+        writeDeepTransaction(data);
+        try (MvccStore store = MvccStore
+                .open(RocksBackend.open(data.resolve("member/db"), RocksLimits.DEFAULT))) {
+            EmptyState.begin(store, new FileDisk(), folder.resolve("no log"), new WalIdentity(1, 1),
+                    false);
+        }
+        assertThatThrownBy(() -> save(data)).isInstanceOf(StartException.class)
+                .hasMessageContaining("save another member");
+    }
+
+    private static void writeDeepTransaction(Path data) throws Exception {
+        DataDirectory.Identity identity = DataDirectory.Identity.of(OneMember.config(data).build());
+        DataDirectory.open(data, () -> identity).close();
+        TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(LAST).setValue(LAST)));
+        for (int i = 0; i < 60; i++) {
+            txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(txn));
+        }
+        Bytes command = Bytes
+                .wrap(InternalRaftRequest.newBuilder().setTxn(txn).build().toByteArray());
+        try (Wal wal = Wal.open(new FileDisk(), data.resolve("member/wal"), WalConfig.DEFAULT,
+                new WalIdentity(identity.clusterId(), identity.memberId())).wal()) {
+            wal.mark(EtcdServer.GROUP, new SnapshotMark(new EntryId(1, 1),
+                    ConfState.ofVoters(List.of(identity.memberId()))));
+            wal.append(EtcdServer.GROUP, new HardState(2, 0, 2),
+                    List.of(new Command(2, 2, command).entry()));
+            wal.force();
         }
     }
 
