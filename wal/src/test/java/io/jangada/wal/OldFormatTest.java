@@ -206,6 +206,7 @@ class OldFormatTest {
     private static void fail(MemoryDisk disk, Voter voter, int at, DiskFault fault)
             throws IOException {
         String when = "call " + at + ", " + fault;
+        boolean wasOverrun = isOverrun(disk);
         disk.faults(new OneFault(at, Optional.of(fault)));
         try {
             voter.run(disk);
@@ -214,8 +215,22 @@ class OldFormatTest {
         }
         disk.faults(DiskFaults.NONE);
         assertThat(disk.openFiles()).as(when).isZero();
+        assertThat(isOverrun(disk) && !wasOverrun).as("%s: overrun", when).isFalse();
         voter.checkNextStart(disk.afterCrash(), when + ", then a crash");
         voter.checkNextStart(disk, when);
+    }
+
+    /** Whether the old segment has writes behind the end that the new one names. The release before would drop them. */
+    private static boolean isOverrun(MemoryDisk disk) throws IOException {
+        if (!disk.exists(segment(3))) {
+            return false;
+        }
+        try (DiskFile old = disk.open(segment(2)); DiskFile next = disk.open(segment(3))) {
+            ByteBuffer behind = ByteBuffer.allocate(Long.BYTES);
+            old.read(behind,
+                    SegmentHeader.read(next, segment(3), WalFixture.IDENTITY, 3).previousEnd());
+            return behind.getLong(0) != 0;
+        }
     }
 
     @Test
