@@ -3,6 +3,7 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.files.FileFaults;
@@ -58,7 +59,8 @@ class ImportFilesTest {
     @CsvSource({"TOGETHER, true", "APART, false"})
     void nextStartFinishesAfterACrashOrFailureAtAnyCall(EtcdFiles etcd, boolean isOverlay)
             throws Exception {
-        new FileFaults(new Import(etcd, isOverlay), folder).interruptEachCall();
+        FileFaults faults = new FileFaults(new Import(etcd, isOverlay), folder);
+        (isOverlay ? faults.sampled() : faults).interruptEachCall();
     }
 
     @Test
@@ -108,6 +110,20 @@ class ImportFilesTest {
         assertThatThrownBy(() -> EtcdImport.run(etcd.config(folder)))
                 .isInstanceOf(StartException.class).hasMessageContaining(why);
         assertThat(EtcdFiles.listing(folder)).isEqualTo(before);
+    }
+
+    /** Runs only where this process may mount a file system. */
+    @Test
+    void memberThatIsAMountPointIsRefused() throws Exception {
+        String member = Files.createDirectories(folder.resolve("data/member")).toString();
+        assumeTrue(DirectoryMoveTest.run("mount", "-t", "tmpfs", "jangada-test", member),
+                "a file system may not be mounted here");
+        try {
+            EtcdFiles.TOGETHER.extract(folder);
+            assertRefused(EtcdFiles.TOGETHER, "is a mount point");
+        } finally {
+            assertThat(DirectoryMoveTest.run("umount", "-l", member)).isTrue();
+        }
     }
 
     @Test

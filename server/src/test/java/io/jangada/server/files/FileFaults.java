@@ -12,22 +12,28 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Interrupts a {@link Job} at each of its file calls, repeats the job, and checks the result. It checks each distinct state of the files
  * once.
  *
- * <p>With {@code -Djangada.faults=all}, each call fails in every way. Otherwise the ways take turns, and of calls that repeat for one file
- * or for the files of RocksDB's reserve, only the first and the last ones count. For one thread.
+ * <p>With {@code -Djangada.faults=all}, each call fails in every way. Otherwise the ways take turns, and where many calls are alike, only
+ * every fifth one counts. For one thread.
  */
 public final class FileFaults {
     private static final boolean ALL = "all".equals(System.getProperty("jangada.faults"));
+    /** The files of RocksDB's reserve, and those of an unfinished member, which the next attempt deletes as a whole. */
+    private static final Pattern ALIKE = Pattern
+            .compile("reserve-|member\\.(importing|restoring)/member/");
+    private static final int ALIKE_STEP = 5;
 
     private final Job job;
     private final Path folder;
     private final Path start;
     private final Set<String> seen = new HashSet<>();
+    private boolean isSampled;
     private int copies;
 
     /** Work on the files in a folder. Each directory at the top of the folder is a disk of its own. */
@@ -74,6 +80,12 @@ public final class FileFaults {
         job.prepare(start);
     }
 
+    /** Treats all calls as alike, for a job that takes long. */
+    public FileFaults sampled() {
+        isSampled = true;
+        return this;
+    }
+
     /** Crashes the machine at each call, and lets each call fail. */
     public void interruptEachCall() throws Exception {
         List<Call> calls = new ArrayList<>();
@@ -105,13 +117,13 @@ public final class FileFaults {
         return ALL ? all : List.of(all.get(turn % all.size()));
     }
 
-    private static boolean counts(List<Call> calls, int at) {
-        if (ALL || at == 0 || at + 1 >= calls.size()) {
+    private boolean counts(List<Call> calls, int at) {
+        if (ALL || at % ALIKE_STEP == 0 || at + 1 >= calls.size()) {
             return true;
         }
         Call call = calls.get(at);
-        return !(calls.get(at - 1).equals(call) && calls.get(at + 1).equals(call))
-                && !call.path().toString().matches(".*reserve-[1-6]");
+        return !isSampled && !(calls.get(at - 1).equals(call) && calls.get(at + 1).equals(call))
+                && !ALIKE.matcher(call.path().toString()).find();
     }
 
     /** Kills the process, and cuts the power, before each call that writes. */
