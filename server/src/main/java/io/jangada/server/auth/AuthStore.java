@@ -119,7 +119,7 @@ public final class AuthStore {
             return Optional.empty();
         }
         if (request.getHeader().getFromEtcd()) {
-            return EtcdRules.refusal(working, request, batch::leaseKeys);
+            return EtcdRules.refusal(working, request, batch::leaseKeysByPage);
         }
         Caller caller = Caller.of(request.getHeader());
         Need need = EntryRules.need(request);

@@ -194,14 +194,16 @@ class KilledEtcdTest {
             CountDownLatch left = new CountDownLatch(
                     random.nextInt(50, hasShortLease ? 2_500 : 700));
             int lastForKeys = random.nextBoolean() ? 0 : 40;
-            List<String> learnerUrls = FreePorts.reserve(3).stream()
+            List<String> urls = FreePorts.reserve(CLIENTS + 3).stream()
                     .map(port -> "http://127.0.0.1:" + port).toList();
             for (int i = 0; i < CLIENTS; i++) {
                 int port = places.get(i % places.size()).clientPort();
+                String ownUrl = urls.get(i);
                 SplittableRandom own = random.split();
                 clients.execute(() -> {
                     try (Client root = new Client(port); Client user = new Client(port)) {
-                        RandomCalls calls = new RandomCalls(root, user, own, learnerUrls,
+                        RandomCalls calls = new RandomCalls(root, user, own,
+                                urls.subList(CLIENTS, urls.size()), ownUrl,
                                 hasShortLease);
                         while (!isKilled.get()) {
                             calls.call(left.getCount() < lastForKeys);

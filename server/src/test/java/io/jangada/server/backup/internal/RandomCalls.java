@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
 /** Sends random requests of all kinds that reach etcd's log, as changing users. Many of them are refused. For one thread. */
 final class RandomCalls {
     static final List<String> USERS = List.of("u0", "u1", "u2", "u3");
-    static final List<String> PASSWORDS = List.of("p0", "p1", "p2", "");
+    static final List<String> PASSWORDS = List.of("p0", "p1", "p2");
     /** The only lease that expires. With two of them, the order of their ends would depend on the time. */
     static final long SHORT_LEASE = 9;
     private static final long OTHER_MEMBER = 77;
@@ -50,15 +50,17 @@ final class RandomCalls {
     private final Client user;
     private final RandomGenerator random;
     private final List<String> learnerUrls;
+    private final String ownUrl;
     private final boolean hasShortLease;
     private long revision = 1;
 
     RandomCalls(Client root, Client user, RandomGenerator random, List<String> learnerUrls,
-            boolean hasShortLease) {
+            String ownUrl, boolean hasShortLease) {
         this.root = root;
         this.user = user;
         this.random = random;
         this.learnerUrls = learnerUrls;
+        this.ownUrl = ownUrl;
         this.hasShortLease = hasShortLease;
     }
 
@@ -85,15 +87,15 @@ final class RandomCalls {
 
     private void keys(Client caller) {
         revision = switch (random.nextInt(5)) {
-            case 0, 1 -> caller.kv().put(put(key())).getHeader().getRevision();
+            case 0, 1 -> caller.kv().put(put(true)).getHeader().getRevision();
             case 2 -> caller.kv().deleteRange(delete()).getHeader().getRevision();
-            default -> caller.kv().txn(txn(2)).getHeader().getRevision();
+            default -> caller.kv().txn(txn(2, oneIn(2))).getHeader().getRevision();
         };
     }
 
-    private PutRequest put(ByteString key) {
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setPrevKv(oneIn(3))
-                .setIgnoreValue(oneIn(10)).setIgnoreLease(oneIn(10));
+    private PutRequest put(boolean mayKeep) {
+        PutRequest.Builder put = PutRequest.newBuilder().setKey(key()).setPrevKv(oneIn(3))
+                .setIgnoreValue(mayKeep && oneIn(10)).setIgnoreLease(mayKeep && oneIn(10));
         if (!put.getIgnoreValue()) {
             put.setValue(ByteString.copyFromUtf8("v" + random.nextInt(1_000)));
         }
@@ -105,7 +107,8 @@ final class RandomCalls {
                 .setRangeEnd(oneIn(3) ? end() : ByteString.EMPTY).build();
     }
 
-    private TxnRequest txn(int depth) {
+    /* etcd 3.7.1 crashes if a transaction deletes a key and then keeps its value or lease. So a transaction does only one of them. */
+    private TxnRequest txn(int depth, boolean deletes) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(2); i > 0; i--) {
             txn.addCompare(Compare.newBuilder().setKey(key()).setRangeEnd(end())
@@ -113,19 +116,19 @@ final class RandomCalls {
                     .setVersion(random.nextInt(3)));
         }
         for (int i = random.nextInt(3); i > 0; i--) {
-            txn.addSuccess(op(depth));
+            txn.addSuccess(op(depth, deletes));
         }
-        return txn.addFailure(op(depth)).build();
+        return txn.addFailure(op(depth, deletes)).build();
     }
 
-    private RequestOp op(int depth) {
+    private RequestOp op(int depth, boolean deletes) {
         RequestOp.Builder op = RequestOp.newBuilder();
         return (switch (random.nextInt(depth > 0 ? 6 : 5)) {
             case 0 -> op.setRequestRange(RangeRequest.newBuilder().setKey(key()).setRangeEnd(end())
                     .setRevision(oneIn(3) ? random.nextLong(revision + 3) : 0));
-            case 1 -> op.setRequestDeleteRange(delete());
-            case 5 -> op.setRequestTxn(txn(depth - 1));
-            default -> op.setRequestPut(put(key()));
+            case 1 -> deletes ? op.setRequestDeleteRange(delete()) : op.setRequestPut(put(true));
+            case 5 -> op.setRequestTxn(txn(depth - 1, deletes));
+            default -> op.setRequestPut(put(!deletes));
         }).build();
     }
 
@@ -147,7 +150,7 @@ final class RandomCalls {
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(oneIn(6))).build());
             case 3 -> auth.userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build());
             case 4, 5, 6 -> auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
-                    .setName(name).setPassword(pick(PASSWORDS))
+                    .setName(name).setPassword(oneIn(4) ? "" : pick(PASSWORDS))
                     .setHashedPassword(pick(List.of("", "", "bm9uZQ==", "not Base64"))).build());
             case 7, 8, 9, 10 -> auth.userGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role).build());
@@ -189,6 +192,8 @@ final class RandomCalls {
         };
     }
 
+    /* After a restart, etcd 3.7.1 lists the URL of an update that it has refused (UpdateRaftAttributes). So only this client moves a
+     * learner to its own URL, and only if no learner has that URL. */
     private Object changeLearners(ClusterGrpc.ClusterBlockingStub cluster) {
         List<Member> learners = cluster.memberList(MemberListRequest.getDefaultInstance())
                 .getMembersList().stream().filter(Member::getIsLearner).toList();
@@ -197,10 +202,10 @@ final class RandomCalls {
                     .addPeerURLs(pick(learnerUrls)).build());
         }
         long id = pick(learners).getID();
-        return oneIn(2)
+        return oneIn(2) || learners.stream().anyMatch(one -> one.getPeerURLs(0).equals(ownUrl))
                 ? cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build())
                 : cluster.memberUpdate(MemberUpdateRequest.newBuilder().setID(id)
-                        .addPeerURLs(pick(learnerUrls)).build());
+                        .addPeerURLs(ownUrl).build());
     }
 
     private ByteString key() {
