@@ -39,6 +39,9 @@ final class Commits {
 
     /** Adds the configuration that takes effect at {@code index}. */
     void configuration(long index, ConfState confState) {
+        if (configurations.isEmpty()) {
+            covered = index; // The cluster begins there.
+        }
         configurations.put(index, confState);
         open.removeIf(claim -> index <= claim.index() && isQuorum(confState, claim.have()));
     }

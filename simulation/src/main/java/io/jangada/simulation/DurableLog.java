@@ -23,15 +23,18 @@ import org.jspecify.annotations.Nullable;
  * @param begin the entry before the first one of the log
  * @param entries the entries of the log
  * @param changes the indexes of its changes of membership
+ * @param applicable the entries that a state machine gets: all but the empty ones of new leaders
  */
-record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, List<Long> changes) {
+record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, List<Long> changes,
+        List<EntryId> applicable) {
 
     private static final DurableLog EMPTY = new DurableLog(HardState.EMPTY, EntryId.ZERO,
-            List.of(), List.of());
+            List.of(), List.of(), List.of());
 
     DurableLog {
         entries = List.copyOf(entries);
         changes = List.copyOf(changes);
+        applicable = List.copyOf(applicable);
     }
 
     /** Reads the log in {@code directory}. Returns nothing if the log is damaged or unreadable. */
@@ -58,7 +61,9 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, Lis
         return new DurableLog(found.hardState(), found.mark().id(),
                 kept.stream().map(Entry::id).toList(),
                 kept.stream().filter(entry -> entry.type() != EntryType.NORMAL).map(Entry::index)
-                        .toList());
+                        .toList(),
+                kept.stream().filter(entry -> entry.type() != EntryType.NORMAL
+                        || !entry.data().isEmpty()).map(Entry::id).toList());
     }
 
     /** The changes of membership that a member with this log, and a state up to {@code applied}, does not know to be committed. */

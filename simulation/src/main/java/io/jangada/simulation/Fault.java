@@ -30,7 +30,10 @@ public enum Fault {
     FULL_DISK,
     /** While a member is down, a bit in a file flips or a sector turns to zeros. */
     DAMAGE,
-    /** A member restarts with an empty disk. */
+    /**
+     * A member restarts with an empty disk. After the cluster's end, a new one may be restored or
+     * forced from one of its members.
+     */
     WIPE,
     /** A member restarts with an older copy of its disk. */
     ROLL_BACK,

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * same entries with the same results on all members (Raft thesis 3.2: election safety, log
  * matching, state machine safety).
  */
-final class Invariants {
+final class Invariants implements WatchedMachine.Listener {
 
     private record Ballot(long member, long term) {}
 
@@ -59,11 +59,13 @@ final class Invariants {
     private final Commits commits = new Commits();
     private final Repeats repeats = new Repeats();
     private final MessageChecks messageChecks;
+    private final MemoryLimits memory;
     private long appliedMax;
     private @Nullable Violation broken;
     private BiConsumer<Command, ApplyResult> firsts = (command, result) -> {};
 
-    Invariants(Trace trace, MessageChecks messageChecks) {
+    Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory) {
+        this.memory = memory;
         this.trace = trace;
         this.messageChecks = messageChecks;
         effects.add(new Effect(0, 0, 0));
@@ -118,6 +120,11 @@ final class Invariants {
     /** The highest index that any member has applied. */
     long appliedMax() {
         return appliedMax;
+    }
+
+    /** The number of entries that the cluster has applied. */
+    long appliedCount() {
+        return effects.stream().filter(Objects::nonNull).count() - 1;
     }
 
     /** A process of {@code member} starts. Its clock runs at {@code rate}. */
@@ -347,8 +354,8 @@ final class Invariants {
         messageChecks.dataLosses().lost(member, appliedMax);
     }
 
-    /** The state machine of {@code member} starts with the state {@code at}. */
-    void began(long member, AppliedState at) {
+    @Override
+    public void began(long member, AppliedState at) {
         DurableLog log = starting.remove(member);
         /* Quorums of configurations that are two changes apart need not overlap (Raft thesis 4.1). */
         if (log != null && log.openChanges(at.index()).size() > 1) {
@@ -365,10 +372,11 @@ final class Invariants {
         trace.tell("member " + member + " begins at " + at.last());
     }
 
-    /** {@code member} applies a command. */
-    void applied(long member, Command command, ApplyResult result) {
+    @Override
+    public void applied(long member, Command command, ApplyResult result) {
         long before = appliedMax;
         effect(member, command.id(), command.data().hashCode(), hash(result));
+        keep(() -> memory.applied(member, command.id().index(), result));
         if (command.id().index() > before) {
             try {
                 firsts.accept(command, result);
@@ -390,10 +398,11 @@ final class Invariants {
         };
     }
 
-    /** {@code member} applies a change of membership. */
-    void changed(long member, EntryId id, ConfState result) {
+    @Override
+    public void changed(long member, EntryId id, ConfState result) {
         messageChecks.dataLosses().configuration(id.index(), result);
         commits.configuration(id.index(), result);
+        memory.changed(id.index(), result);
         effect(member, id, result.toString().hashCode(), 0);
     }
 

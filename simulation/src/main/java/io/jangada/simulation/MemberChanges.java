@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -28,7 +29,7 @@ final class MemberChanges {
     MemberChanges(World world, Chance chance) {
         this.world = world;
         this.chance = chance;
-        lastId = world.scenario().count(Size.VOTERS);
+        lastId = world.lastId();
     }
 
     /** Whether a change of membership may be in progress. */
@@ -44,10 +45,33 @@ final class MemberChanges {
     void addLearner() {
         world.leader().ifPresent(leader -> {
             Member member = newMember();
+            world.memory().choose(member.id());
             join(member);
+            // As in the server, the note puts the member into the state's list.
+            Bytes note = Bytes
+                    .wrap(SimulatedMember.listed(List.of(member)).getFirst().toByteArray());
             told(Marks.Change.ADD_LEARNER, "add learner " + member.id(),
-                    leader.node().membership().addLearner(member));
+                    leader.node().membership().addLearner(member, note));
         });
+    }
+
+    /** Adds voters one by one until there is a machine for each of the scenario's. A forced cluster begins with one. */
+    void grow() {
+        if (world.seats().size() < world.scenario().count(Size.VOTERS)) {
+            world.later(chance.span(World.SHORT, Duration.ofSeconds(2)), () -> {
+                if (!over) {
+                    world.leader().filter(ignored -> !isOpen()).ifPresent(this::addVoter);
+                    grow();
+                }
+            });
+        }
+    }
+
+    private void addVoter(SimulatedMember leader) {
+        Member member = newMember();
+        join(member);
+        told(Marks.Change.ADD_VOTER, "add voter " + member.id(),
+                leader.node().membership().addVoter(member, CATCH_UP));
     }
 
     private void join(Member member) {
@@ -78,10 +102,7 @@ final class MemberChanges {
                 }
                 case 1 -> {
                     if (world.present().size() < MEMBERS_MAX) {
-                        Member member = newMember();
-                        join(member);
-                        told(Marks.Change.ADD_VOTER, "add voter " + member.id(),
-                                membership.addVoter(member, CATCH_UP));
+                        addVoter(leader);
                     }
                 }
                 case 2 -> told(Marks.Change.PROMOTE, "promote " + other.id(),

@@ -53,8 +53,9 @@ final class Nemesis {
         upgrades = new Upgrades(world);
     }
 
-    /** Adds the scenario's learners and begins with the faults. */
+    /** Adds the scenario's missing voters and its learners, and begins with the faults. */
     void begin() {
+        changes.grow();
         for (int i = 0; i < world.scenario().count(Size.LEARNERS); i++) {
             world.later(Duration.ofSeconds(2L + i), changes::addLearner);
         }

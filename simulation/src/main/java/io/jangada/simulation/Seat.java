@@ -5,6 +5,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.Origin;
 import io.jangada.wal.disk.MemoryDisk;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,8 @@ final class Seat {
     private final GroupStart how;
     private final List<Member> members;
     private final DiskTrouble trouble;
+    private final Origin emptyOrigin;
+    private Origin origin;
     private MemoryDisk disk = new MemoryDisk();
     private MemoryBackend backend = new MemoryBackend();
     private @Nullable SimulatedMember process;
@@ -32,7 +35,7 @@ final class Seat {
     private long recoversAt;
 
     /** A copy of the disk and of the store, taken during process number {@code run}. */
-    private record Copy(MemoryDisk disk, MemoryBackend backend, int run) {}
+    private record Copy(MemoryDisk disk, MemoryBackend backend, Origin origin, int run) {}
 
     /**
      * Creates a machine with an empty disk.
@@ -41,8 +44,12 @@ final class Seat {
      * @param how how its process starts if the disk is empty
      * @param members the members that this first start is told of
      * @param trouble the faults of its disk, also after the disk is replaced
+     * @param emptyOrigin the origin of an empty disk
      */
-    Seat(long id, double rate, GroupStart how, List<Member> members, DiskTrouble trouble) {
+    Seat(long id, double rate, GroupStart how, List<Member> members, DiskTrouble trouble,
+            Origin emptyOrigin) {
+        this.emptyOrigin = emptyOrigin;
+        origin = emptyOrigin;
         this.id = id;
         this.rate = rate;
         this.how = how;
@@ -76,6 +83,20 @@ final class Seat {
 
     MemoryBackend backend() {
         return backend;
+    }
+
+    /** The origin that the member has stored. */
+    Origin origin() {
+        return origin;
+    }
+
+    void origin(Origin stored) {
+        origin = stored;
+    }
+
+    /** Gives the machine a disk and a store that were prepared elsewhere. */
+    void insert(MemoryDisk withLog, MemoryBackend withState, Origin stored) {
+        putBack(new Copy(withLog, withState, stored, runs));
     }
 
     Optional<SimulatedMember> process() {
@@ -119,7 +140,7 @@ final class Seat {
 
     /** Keeps a copy of the disk. */
     void copy() {
-        copy = new Copy(disk.copy(), backend.afterCrash(), runs);
+        copy = new Copy(disk.copy(), backend.afterCrash(), origin, runs);
     }
 
     boolean hasCopy() {
@@ -149,11 +170,12 @@ final class Seat {
     private void putBack(Copy old) {
         disk = old.disk().copy();
         backend = old.backend().afterCrash();
+        origin = old.origin();
     }
 
     /** Keeps a copy of the disk that records a loss of data. */
     void copyOfALoss() {
-        copyOfALoss = new Copy(disk.copy(), backend.afterCrash(), runs);
+        copyOfALoss = new Copy(disk.copy(), backend.afterCrash(), origin, runs);
     }
 
     boolean hasCopyOfALoss() {
@@ -172,6 +194,7 @@ final class Seat {
     void wipe() {
         disk = new MemoryDisk();
         backend = new MemoryBackend();
+        origin = emptyOrigin;
         dropCopies();
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import com.google.protobuf.MessageLite;
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.checker.etcd.Effects;
 import io.jangada.checker.history.Bytes;
@@ -243,7 +244,7 @@ final class SimulatedClient {
         void serve(SimulatedMember process) {
             LocalMember member = process.member();
             if (!(request instanceof Request.Range range)) {
-                member.propose(Caller.ANONYMOUS, Translation.proposal(request, number), this);
+                propose(process, Translation.proposal(request, number));
             } else if (range.consistency() == Request.Consistency.SERIALIZABLE) {
                 read(member, range);
             } else {
@@ -252,6 +253,15 @@ final class SimulatedClient {
                     world.invariants().served(process.id(), cameNanos);
                     read(member, range);
                 }, this::failed);
+            }
+        }
+
+        private void propose(SimulatedMember process, InternalRaftRequest proposal) {
+            if (process.admits(proposal)) {
+                process.member().propose(Caller.ANONYMOUS, proposal, this);
+            } else {
+                world.marks().see(Marks.Point.TOO_LARGE_TO_PROPOSE);
+                failed(EtcdError.REQUEST_TOO_LARGE);
             }
         }
 

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.WatchHub;
@@ -22,14 +23,21 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.cluster.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.EmptyState;
+import io.jangada.server.internal.FirstVersion;
+import io.jangada.server.internal.HeldRanges;
+import io.jangada.server.internal.Publisher;
+import io.jangada.server.internal.RequestAdmission;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
+import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.MemoryDisk;
@@ -43,12 +51,14 @@ import java.util.SplittableRandom;
 /** One process of a member, from its start to its end. */
 final class SimulatedMember {
     static final Path DIRECTORY = Path.of("/member");
+    static final long GROUP = 1;
+    private static final Path LOG = DIRECTORY.resolve("wal");
     private static final long CLUSTER = 7;
-    private static final long GROUP = 1;
     private static final int RECORD_BYTES_MAX = 1 << 13;
     private static final int HEADER_BYTES_MAX = 64;
     private static final int COMPACT_ROWS = 20;
     private static final Duration COMPACT_PAUSE = Duration.ofMillis(10);
+    private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(200);
 
     private final long id;
     private final MemberLoops loops;
@@ -59,10 +69,11 @@ final class SimulatedMember {
     private final EventLoop service;
     private final LeaseKeeper leases;
     private final MvccStore store;
+    private final RequestAdmission admission;
 
     /** The objects that a process needs. */
     record Parts(Scenario scenario, ServerConfig config, VirtualEventLoops world, Wires wires,
-            Invariants invariants, Trace trace, Ends ends) {}
+            Invariants invariants, MemoryLimits memory, Trace trace, Ends ends) {}
 
     /** Receives events of processes. */
     interface Ends {
@@ -83,10 +94,12 @@ final class SimulatedMember {
         id = seat.id();
         loops = new MemberLoops(parts.world(), Long.toString(id), seat.rate());
         Scenario scenario = parts.scenario();
+        admission = new RequestAdmission(parts.memory().bytes(id));
         Network network = parts.wires().join(id);
         boolean begun = false;
         try {
             store = MvccStore.open(seat.backend());
+            EmptyState.begin(store, seat.disk(), LOG, new WalIdentity(CLUSTER, id), false);
             host = RaftHost.builder(CLUSTER, id, DIRECTORY).disk(seat.disk())
                     .wal(wal(scenario))
                     .network(network).loops(loops).random(random)
@@ -97,8 +110,8 @@ final class SimulatedMember {
             service = loops.loop("service-" + id, this::failed);
             watches = WatchHub.attach(store, watchLoop, WatchLimits.DEFAULT);
             leases = new LeaseKeeper(serverLoop, loops.clock());
-            Applier applier = new Applier(store, List.of(), new Effects(), new AuthStore(),
-                    seat.version());
+            Applier applier = new Applier(store, listed(seat.members()), new Effects(),
+                    new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
                     group(scenario, seat.how(), seat.members()),
                     new WatchedMachine(id, applier, parts.invariants()));
@@ -108,12 +121,36 @@ final class SimulatedMember {
             node.addObserver(new Observer(parts));
             leases.start(member);
             new ClusterVersion(member, () -> host.lowestVersion(GROUP)).start();
+            FirstVersion first = new FirstVersion(member, seat.version(), host::version);
+            first.start();
+            publishOnceCaughtUp(first);
             begun = true;
         } finally {
             if (!begun) {
                 loops.end();
                 network.close();
             }
+        }
+    }
+
+    /** Publishes the member's memory when the server would: after it has caught up, and the log has a version. */
+    private void publishOnceCaughtUp(FirstVersion first) {
+        Runnable publish = new Publisher(member, admission.ownBytes(), () -> {})::start;
+        Runnable again = () -> member.loop().schedule(() -> publishOnceCaughtUp(first),
+                CATCH_UP_PAUSE.toNanos());
+        member.readIndex(member.loop(), () -> first.await(publish, again), refusal -> again.run());
+    }
+
+    /** Whether the server would propose {@code request}, for all that it knows of the members' memory. */
+    boolean admits(InternalRaftRequest request) {
+        if (!request.hasTxn() && !request.hasDeleteRange()) {
+            return true;
+        }
+        HeldRanges held = request.hasTxn()
+                ? HeldRanges.of(request.getTxn())
+                : HeldRanges.of(request.getDeleteRange());
+        try (ReadView view = store.view()) {
+            return admission.admits(held, view, member.config().limits().responseBytesMax());
         }
     }
 
@@ -138,14 +175,44 @@ final class SimulatedMember {
         }
     }
 
-    private static WalConfig wal(Scenario scenario) {
+    /** The configuration of the log. */
+    static WalConfig wal(Scenario scenario) {
         return new WalConfig(scenario.options().segmentBytes(), RECORD_BYTES_MAX, 1 << 15);
     }
 
     /** Reads the log on {@code disk}. Returns nothing if the log is damaged or unreadable. */
     static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk) {
-        return DurableLog.read(disk, DIRECTORY.resolve("wal"), wal(scenario),
+        return DurableLog.read(disk, LOG, wal(scenario),
                 new WalIdentity(CLUSTER, id), GROUP);
+    }
+
+    /** Opens the log on {@code disk} without a process. */
+    static Wal openLog(Scenario scenario, long id, MemoryDisk disk) throws IOException {
+        return Wal.open(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id)).wal();
+    }
+
+    /** The files on {@code disk}, for the commands that work without a process. */
+    static StoppedHost stopped(long id, MemoryDisk disk) {
+        return new StoppedHost(disk, new WalIdentity(CLUSTER, id), LOG, DIRECTORY.resolve("snap"));
+    }
+
+    /** A state machine for those commands. It knows every version. */
+    static Applier applier(MvccStore store, List<Member> founders) {
+        return new Applier(store, listed(founders), new ApplyObserver() {}, new AuthStore(),
+                Seat.NEXT_VERSION);
+    }
+
+    /** {@code members} as the server's state lists them. */
+    static List<io.jangada.api.membership.Member> listed(List<Member> members) {
+        return members.stream()
+                .map(one -> io.jangada.api.membership.Member.newBuilder().setID(one.id()).build())
+                .toList();
+    }
+
+    /** Whether {@code id} is a member in {@code conf}, and stays one when a joint configuration ends. */
+    static boolean isIn(ConfState conf, long id) {
+        return conf.voters().contains(id) || conf.learners().contains(id)
+                || conf.learnersNext().contains(id);
     }
 
     private static GroupConfig group(Scenario scenario, GroupStart how, List<Member> members) {

@@ -47,7 +47,7 @@ final class Translation {
         return built.build();
     }
 
-    private static KeyValue keyValue(io.jangada.mvcc.KeyValue kv) {
+    static KeyValue keyValue(io.jangada.mvcc.KeyValue kv) {
         return new KeyValue(bytes(kv.key()), bytes(kv.value()), kv.createRevision(),
                 kv.modRevision(), kv.version(),
                 kv.lease());

@@ -14,15 +14,27 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * Wraps the server's state machine, and reports everything that it applies to the invariants.
+ * Wraps the server's state machine, and reports everything that it applies.
  *
  * @param member the member of the state machine
  * @param machine the server's state machine
- * @param invariants the invariants to report to
+ * @param listener gets the reports
  */
-record WatchedMachine(long member, StateMachine<ApplyResult> machine, Invariants invariants)
+record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener listener)
         implements
             StateMachine<ApplyResult> {
+
+    /** Learns what a state machine does. */
+    interface Listener {
+        /** The state machine of {@code member} starts with the state {@code at}. */
+        void began(long member, AppliedState at);
+
+        /** {@code member} applies a command. */
+        void applied(long member, Command command, ApplyResult result);
+
+        /** {@code member} applies a change of membership. */
+        void changed(long member, EntryId id, ConfState result);
+    }
 
     @Override
     public boolean isPersistent() {
@@ -32,21 +44,21 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Invariants
     @Override
     public AppliedState recover() throws IOException {
         AppliedState at = machine.recover();
-        invariants.began(member, at);
+        listener.began(member, at);
         return at;
     }
 
     @Override
     public void initialize(AppliedState first) throws IOException {
         machine.initialize(first);
-        invariants.began(member, first);
+        listener.began(member, first);
     }
 
     @Override
     public List<ApplyResult> apply(List<Command> batch) {
         List<ApplyResult> results = machine.apply(batch);
         for (int i = 0; i < results.size(); i++) {
-            invariants.applied(member, batch.get(i), results.get(i));
+            listener.applied(member, batch.get(i), results.get(i));
         }
         return results;
     }
@@ -54,7 +66,7 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Invariants
     @Override
     public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
         machine.applyConfChange(id, change, result);
-        invariants.changed(member, id, result);
+        listener.changed(member, id, result);
     }
 
     @Override
@@ -65,6 +77,6 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Invariants
     @Override
     public void restore(AppliedState at, InputStream in) throws IOException {
         machine.restore(at, in);
-        invariants.began(member, at);
+        listener.began(member, at);
     }
 }

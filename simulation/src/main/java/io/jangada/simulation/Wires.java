@@ -58,6 +58,8 @@ final class Wires implements Courier {
     private final LoopbackHub hub = new LoopbackHub(this);
     private final Map<Link, Connection> connections = new TreeMap<>();
     private final Set<Link> cut = new HashSet<>();
+    /** The links whose members have not agreed yet that they belong to the same cluster. */
+    private final Set<Link> unadmitted = new HashSet<>();
     private long crawlsTo;
     private long crawlsFrom;
     private Duration crawl = Duration.ZERO;
@@ -120,6 +122,25 @@ final class Wires implements Courier {
         crawl = longer;
     }
 
+    /** Drops everything between the two members, until each has {@linkplain #admit admitted} the other. */
+    void awaitHandshakes(long one, long other) {
+        unadmitted.add(new Link(one, other));
+        unadmitted.add(new Link(other, one));
+    }
+
+    /** Whether the link works, but still lacks its handshake. */
+    boolean awaitsHandshake(long from, long to) {
+        Link link = new Link(from, to);
+        return unadmitted.contains(link) && !cut.contains(link);
+    }
+
+    /** Connects {@code from} to {@code to} after their handshake. */
+    void admit(long from, long to) {
+        Link link = new Link(from, to);
+        unadmitted.remove(link);
+        connect(link);
+    }
+
     /** Repairs all links. */
     void heal() {
         Set<Link> mended = Set.copyOf(cut);
@@ -169,6 +190,10 @@ final class Wires implements Courier {
     public void carry(Parcel parcel, Runnable deliver, Runnable lose) {
         parcel.message().ifPresent(message -> sent(parcel, message));
         Link link = new Link(parcel.from(), parcel.to());
+        if (unadmitted.contains(link)) {
+            lose.run();
+            return;
+        }
         Marks.Kind kind = MessageMarks.kind(parcel.message());
         if (cut.contains(link)) {
             trace.marks().see(kind, Marks.Fate.CUT);

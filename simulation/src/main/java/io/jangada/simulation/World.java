@@ -10,6 +10,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.Origin;
 import io.jangada.wal.disk.DiskCrashedException;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -45,6 +46,10 @@ final class World implements SimulatedMember.Ends, MemberView {
     private final Scenario scenario;
     private final VirtualEventLoops loops;
     private final Trace trace;
+    /** The members of the clusters before this one; empty in the first. */
+    private final List<OldMember> oldMembers;
+    private final long lastOldId;
+    private final MemoryLimits memory;
     private final Invariants invariants;
     private final Wires wires;
     private final Unknowns unknowns;
@@ -59,26 +64,65 @@ final class World implements SimulatedMember.Ends, MemberView {
     private Duration forces = Duration.ZERO;
     private long slow;
 
-    /** Creates the scenario's voters without starting them. */
-    World(Scenario scenario) {
+    /** Creates the world of a run's first cluster, without machines. */
+    World(Scenario scenario, VirtualEventLoops loops, Trace trace) {
+        this(scenario, loops, trace, List.of(), 0);
+    }
+
+    private World(Scenario scenario, VirtualEventLoops loops, Trace trace,
+            List<OldMember> oldMembers, long lastOldId) {
+        this.lastOldId = lastOldId;
         this.scenario = scenario;
-        SplittableRandom turns = Chance.of(scenario.seed(), "turns").generator();
-        loops = new VirtualEventLoops(() -> turns.nextInt(TURN_NANOS_MAX));
-        trace = new Trace(loops.clock());
-        invariants = new Invariants(trace, new MessageChecks(scenario, loops.clock(), this));
+        this.loops = loops;
+        this.trace = trace;
+        this.oldMembers = List.copyOf(oldMembers);
+        memory = new MemoryLimits(scenario);
+        invariants = new Invariants(trace, new MessageChecks(scenario, loops.clock(), this),
+                memory);
         unknowns = new Unknowns(trace.marks());
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");
         identities = Chance.of(scenario.seed(), "identities").generator();
         wires = new Wires(loop, loops.clock(), scenario, invariants, trace);
         parts = new SimulatedMember.Parts(scenario, config(), loops, wires, invariants,
-                trace, this);
+                memory, trace, this);
+        later(LOOK, this::lookForCrashes);
+    }
+
+    /** Adds a machine with an empty disk for each of the scenario's voters. */
+    void sitVoters() {
         List<Member> voters = new ArrayList<>();
         for (long id = 1; id <= scenario.count(Size.VOTERS); id++) {
             voters.add(new Member(id, List.of()));
+            memory.choose(id);
         }
         voters.forEach(voter -> sit(voter.id(), GroupStart.NEW, voters));
-        later(LOOK, this::lookForCrashes);
+    }
+
+    /** Starts the members. An operator starts those of a restored cluster one after the other. */
+    void begin() {
+        if (oldMembers.isEmpty()) {
+            present().forEach(this::start);
+            return;
+        }
+        new Handshakes(this, oldMembers).begin();
+        present().forEach(seat -> later(machines.span(SHORT, LONG), () -> start(seat)));
+    }
+
+    /** Ends this world, and returns one without machines for the next cluster. This world's members may come back there. */
+    World next(Scenario next) {
+        List<OldMember> all = new ArrayList<>(oldMembers);
+        for (Seat seat : running()) {
+            all.add(new OldMember(seat.id(), seat.origin()));
+            end(seat);
+        }
+        loop.close();
+        return new World(next, loops, trace, all, lastId());
+    }
+
+    /** The highest ID that a machine of this cluster, or of one before it, has had. */
+    long lastId() {
+        return seats.keySet().stream().reduce(lastOldId, Math::max);
     }
 
     /** Ends the processes of machines that crashed in the middle of a write. */
@@ -132,6 +176,10 @@ final class World implements SimulatedMember.Ends, MemberView {
 
     Invariants invariants() {
         return invariants;
+    }
+
+    MemoryLimits memory() {
+        return memory;
     }
 
     Unknowns unknowns() {
@@ -200,7 +248,8 @@ final class World implements SimulatedMember.Ends, MemberView {
                 ? 1 + machines.between(-80, 80) / 1e3
                 : 1;
         Seat seat = new Seat(id, rate, how, members,
-                new DiskTrouble(trace, scenario.seed(), id));
+                new DiskTrouble(trace, scenario.seed(), id),
+                oldMembers.isEmpty() ? Origin.PLAIN : Origin.UNDECIDED);
         if (seats.values().stream().anyMatch(one -> one.version() == Seat.NEXT_VERSION)) {
             seat.upgrade();
         }
@@ -216,6 +265,11 @@ final class World implements SimulatedMember.Ends, MemberView {
             return;
         }
         wires.beginning(seat.id());
+        if (!oldMembers.isEmpty()) {
+            seat.origin(seat.origin().entered(seat.id(), identities.nextLong()));
+            seats.keySet().stream().filter(other -> other != seat.id())
+                    .forEach(other -> wires.awaitHandshakes(seat.id(), other));
+        }
         seat.disk().beforeForces(() -> force(seat));
         seat.disk().faults(seat.trouble());
         try {

@@ -173,6 +173,34 @@ class SimulationTest {
         assertThat(seen).contains("version raised", "went back", "went back too late");
     }
 
+    /** Each way to begin a new cluster is taken, and old members come back. */
+    @Tag("thorough")
+    @Test
+    void clustersAreRestoredAndForced() {
+        assertThat(marks(EnumSet.of(Fault.WIPE, Fault.CRASH), 30)).contains(
+                "restored from a backup", "restored from a survivor", "restored with a bump",
+                "forced", "crash while forcing", "begun twice", "survivor with uncommitted entries",
+                "waits for founders", "old member refused", "old member superseded");
+    }
+
+    /** A member with an old state may propose what is too large by the time it is applied. */
+    @Tag("thorough")
+    @Test
+    void smallMembersAreSparedBeforeAndAfterAProposal() {
+        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 20))
+                .contains("too large to propose", "too large when applied");
+    }
+
+    /** Runs the first seeds with four voters and {@code faults}, and returns the rare points that they reach. */
+    private static Set<String> marks(Set<Fault> faults, int seeds) {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = 1; seed <= seeds; seed++) {
+            seen.addAll(isKept(Scenario.of(seed, faults, Duration.ofSeconds(8)).withFaults(faults)
+                    .with(Size.VOTERS, 4)));
+        }
+        return seen;
+    }
+
     /** The same with so many clients, each by itself: as it was when the seed was chosen. */
     private static void isKept(int clients, Scenario chosen) {
         isKept(chosen.with(Size.CLIENTS, clients).with(Size.CROWD, 1));

@@ -1,0 +1,226 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.checker.Verdict.Passed;
+import io.jangada.checker.Verdict.Undecided;
+import io.jangada.checker.Verdict.Violated;
+import io.jangada.checker.history.History;
+import io.jangada.checker.history.HistoryBuilder;
+import io.jangada.checker.history.InitialState;
+import io.jangada.checker.revision.RevisionChecker;
+import io.jangada.mvcc.KvHash;
+import io.jangada.mvcc.ReadView;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.Command;
+import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.error.EtcdError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The life of one cluster. First it runs with faults. Then the faults end, and the cluster must
+ * answer all requests and agree on its state. Finally the checker examines the recorded history.
+ * Belongs to the thread that runs it.
+ */
+final class ClusterRun {
+    private static final Duration RECOVERY = Duration.ofMinutes(2);
+
+    private final World world;
+    private final Nemesis nemesis;
+    private final HistoryBuilder history;
+    private final List<SimulatedClient> clients = new ArrayList<>();
+    private final List<SimulatedWatcher> watchers = new ArrayList<>();
+
+    /** @param initial the keys that clients must find before the cluster's first write */
+    ClusterRun(World world, InitialState initial) {
+        this.world = world;
+        Scenario scenario = world.scenario();
+        history = History.builder(initial);
+        nemesis = new Nemesis(world);
+        Expiries expiries = new Expiries(history, world.trace().marks(),
+                world.loops().clock());
+        world.invariants().tellFirsts((command, result) -> applied(expiries, command, result));
+        addClients(scenario, expiries);
+        for (long id = 1; id <= scenario.count(Size.WATCHERS); id++) {
+            watchers.add(new SimulatedWatcher(world, scenario.count(Size.CLIENTS) + id, history));
+        }
+    }
+
+    private void addClients(Scenario scenario, Expiries expiries) {
+        long count = scenario.count(Size.CLIENTS);
+        long together = scenario.count(Size.CROWD);
+        for (long first = 1; first <= count; first += together) {
+            Crowd crowd = new Crowd(world, first);
+            for (long id = first; id < first + together && id <= count; id++) {
+                clients.add(new SimulatedClient(world, id, crowd, history, expiries));
+            }
+        }
+    }
+
+    /** The cluster applies {@code command} for the first time. */
+    private void applied(Expiries expiries, Command command, ApplyResult result) {
+        InternalRaftRequest request;
+        try {
+            request = InternalRaftRequest.parseFrom(command.data().asByteBuffer());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new Violation("well-formed entries", String.valueOf(malformed));
+        }
+        long number = request.getHeader().getID();
+        if (number != 0) {
+            world.invariants().written(number, result);
+            world.trueOutcomes().applied(number, result);
+        }
+        if (result instanceof ApplyResult.Done done) {
+            expiries.applied(request, command.id().term(), done.revision());
+            world.unknowns().applied(request);
+            world.memory().done(command.id().index(), request);
+        } else if (result.equals(new ApplyResult.Rejected(EtcdError.REQUEST_TOO_LARGE))) {
+            world.marks().see(Marks.Point.TOO_LARGE_WHEN_APPLIED);
+        }
+    }
+
+    /** Starts members, clients and faults. */
+    void begin() {
+        world.begin();
+        clients.forEach(SimulatedClient::begin);
+        watchers.forEach(SimulatedWatcher::begin);
+        new RecentReads(world).begin();
+        nemesis.begin();
+    }
+
+    /** Goes on with faults until the simulator's clock shows {@code nanos}. */
+    void runTo(long nanos) {
+        runUntil(() -> false, Duration.ofNanos(Math.max(0, nanos - world.loops().clock().nanos())));
+    }
+
+    /** Ends the faults, lets the cluster recover, and checks its history. */
+    void finish() {
+        nemesis.end();
+        recover();
+        world.unknowns().end();
+        check();
+    }
+
+    World world() {
+        return world;
+    }
+
+    /** The number of client requests so far. */
+    int operationCount() {
+        return history.operationCount();
+    }
+
+    /**
+     * Runs until {@code reached} is true or {@code span} is over. Throws a violation that a member
+     * caught: a member treats any exception in its task as its own failure, and stops.
+     */
+    private boolean runUntil(BooleanSupplier reached, Duration span) {
+        boolean was = world.loops().runUntil(
+                () -> world.invariants().broken().isPresent() || reached.getAsBoolean(), span);
+        world.invariants().broken().ifPresent(violation -> {
+            throw violation;
+        });
+        return was;
+    }
+
+    /**
+     * Checks liveness: without faults, every request gets an answer and all members reach the same
+     * state.
+     */
+    private void recover() {
+        Set<SimulatedClient> done = new HashSet<>();
+        clients.forEach(SimulatedClient::end);
+        await("every request ends", () -> clients.stream().allMatch(SimulatedClient::isIdle));
+        clients.forEach(client -> write(client, done));
+        await("every client can write", () -> done.size() == clients.size());
+        await("all members have applied the same", this::areEqual);
+        await("no configuration is joint", () -> members().stream()
+                .noneMatch(member -> member.node().status().confState().isJoint()));
+        checkHashes();
+        await("whoever was removed hears so", () -> world.running().stream()
+                .map(seat -> seat.process().orElseThrow())
+                .allMatch(process -> members().contains(process)
+                        || process.node().status().last().index() == 0));
+        world.invariants().settle();
+        world.retireAllBut(members());
+        long revision = members().getFirst().store().revision();
+        await("every watcher is told everything",
+                () -> watchers.stream().allMatch(watcher -> watcher.knows(revision)));
+    }
+
+    /**
+     * Uses only current members. Another running process may have been removed without knowing it.
+     */
+    private void write(SimulatedClient client, Set<SimulatedClient> done) {
+        client.write(members(), written -> {
+            if (written) {
+                done.add(client);
+            } else {
+                write(client, done);
+            }
+        });
+    }
+
+    private void await(String what, BooleanSupplier reached) {
+        if (!runUntil(reached, RECOVERY)) {
+            world.running().forEach(seat -> world.trace()
+                    .tell(String.valueOf(seat.process().orElseThrow().node().status())));
+            throw new Violation("liveness",
+                    "not within " + RECOVERY.toSeconds() + " s of peace: " + what);
+        }
+    }
+
+    private List<SimulatedMember> members() {
+        List<SimulatedMember> members = new ArrayList<>();
+        ConfState confState = world.leader().map(leader -> leader.node().status().confState())
+                .orElse(ConfState.EMPTY);
+        Set<Long> ids = new HashSet<>(confState.voters());
+        ids.addAll(confState.learners());
+        for (Seat seat : world.running()) {
+            if (ids.contains(seat.id())) {
+                members.add(seat.process().orElseThrow());
+            }
+        }
+        return members.size() == ids.size() ? members : List.of();
+    }
+
+    private boolean areEqual() {
+        List<SimulatedMember> members = members();
+        long last = members.stream().mapToLong(member -> member.node().status().last().index())
+                .max().orElse(0);
+        return last >= world.invariants().appliedMax() && members.stream()
+                .allMatch(member -> member.node().status().applied() == last);
+    }
+
+    private void checkHashes() {
+        KvHash first = null;
+        for (SimulatedMember member : members()) {
+            try (ReadView view = member.store().view()) {
+                KvHash hash = view.hashKv(0);
+                if (first != null && !first.equals(hash)) {
+                    throw new Violation("equal states",
+                            "member " + member.id() + " has " + hash + ", another "
+                                    + first);
+                }
+                first = hash;
+            }
+        }
+    }
+
+    private void check() {
+        History known = world.trueOutcomes().of(history.build(), world.loops().clock().nanos());
+        switch (RevisionChecker.check(known)) {
+            case Passed ignored -> {
+            }
+            case Violated violated ->
+                throw new Violation(violated.kind().toString(), violated.what());
+            case Undecided undecided -> throw new Violation("decided", undecided.why());
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.checker.history.InitialState;
+import io.jangada.mvcc.KeyRange;
+import io.jangada.mvcc.KeyValue;
+import io.jangada.mvcc.Lease;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.RangeOptions;
+import io.jangada.mvcc.ReadView;
+import io.jangada.server.backup.RevisionBump;
+import java.util.List;
+
+/**
+ * What clients can see of a store. Immutable.
+ *
+ * @param historyHash of the revisions from {@code compactRevision} on; 0 if all earlier revisions are compacted
+ */
+record Contents(long revision, long compactRevision, long historyHash, List<KeyValue> keyValues,
+        List<Lease> leases) {
+
+    Contents {
+        historyHash = compactRevision == revision ? 0 : historyHash;
+        keyValues = List.copyOf(keyValues);
+        leases = List.copyOf(leases);
+    }
+
+    static Contents of(MvccStore store) {
+        try (ReadView view = store.view()) {
+            return new Contents(view.revision(), view.compactRevision(), view.hashKv(0).hash(),
+                    view.range(KeyRange.ALL, RangeOptions.LATEST).keyValues(), view.leases());
+        }
+    }
+
+    /** The contents after a restore with {@code bump}, which either is none or marks the history as compacted. */
+    Contents after(RevisionBump bump) {
+        long bumped = revision + bump.revisions();
+        return bump.markCompacted() ? new Contents(bumped, bumped, 0, keyValues, leases) : this;
+    }
+
+    /** The same keys for the checker. */
+    InitialState initialState() {
+        return new InitialState(revision, keyValues.stream().map(Translation::keyValue).toList());
+    }
+
+    @Override
+    public String toString() {
+        return "%s keys and %s leases at revision %s, compacted at %s, with the hash %x"
+                .formatted(keyValues.size(), leases.size(), revision, compactRevision, historyHash);
+    }
+}

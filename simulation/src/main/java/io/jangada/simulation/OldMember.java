@@ -1,0 +1,12 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.server.internal.Origin;
+
+/**
+ * A member of an earlier cluster with the same cluster ID. It may come back at any time. Immutable.
+ *
+ * @param id a member of the current cluster may have the same
+ * @param origin what its directory has
+ */
+record OldMember(long id, Origin origin) {}

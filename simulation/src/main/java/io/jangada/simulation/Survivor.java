@@ -1,0 +1,77 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.internal.SoleVoter;
+import io.jangada.raftnode.internal.StoppedHost;
+import io.jangada.server.internal.Origin;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The directory of a member at the moment when all others are lost. Every method works on a copy.
+ *
+ * @param founders the members that its first start was told of
+ * @param log what {@code disk} has
+ */
+record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend backend,
+        Origin origin, DurableLog log) {
+
+    private static final int CRASHES_MAX = 2;
+    /** About the number of disk operations that forcing needs. */
+    private static final int OPERATIONS_MAX = 30;
+
+    /** The state that the member last made durable. A backup from that time has the same. */
+    MvccStore durableState() {
+        return MvccStore.open(backend.afterCrash());
+    }
+
+    /** The state that {@code snapshot save --data-dir} writes. Checks that it has the whole log. */
+    MvccStore wholeState(Marks marks) throws IOException {
+        MvccStore store = durableState();
+        WholeLog check = new WholeLog(log);
+        long uncommittedCount = SimulatedMember.stopped(id, disk.copy())
+                .applyWholeLog(SimulatedMember.GROUP,
+                        new WatchedMachine(id, SimulatedMember.applier(store, founders), check))
+                .uncommittedCount();
+        check.end(id);
+        if (uncommittedCount > 0) {
+            marks.see(Marks.Point.SURVIVOR_WITH_UNCOMMITTED_ENTRIES);
+        }
+        return store;
+    }
+
+    /** Puts this directory into {@code seat}, as {@code --force-new-cluster} leaves it. The machine may crash meanwhile, and begin again. */
+    void force(Seat seat, World world, Chance chance) throws IOException {
+        WalConfig wal = SimulatedMember.wal(world.scenario());
+        MemoryDisk forced = disk.copy();
+        MemoryBackend state = backend.afterCrash();
+        for (int crashes = chance.between(0, CRASHES_MAX); crashes > 0; crashes--) {
+            forced.crashAt(forced.operations() + chance.between(1, OPERATIONS_MAX));
+            try {
+                force(forced, state, wal);
+                forced.crash();
+            } catch (IOException failed) {
+                if (!forced.isCrashed()) {
+                    throw failed;
+                }
+                world.marks().see(Marks.Point.CRASH_WHILE_FORCING);
+            }
+            forced.restart(Tear.random(chance.generator()));
+            state = state.afterCrash();
+        }
+        force(forced, state, wal);
+        seat.insert(forced, state, origin.forced(chance.below(Long.MAX_VALUE)));
+    }
+
+    private void force(MemoryDisk forced, MemoryBackend state, WalConfig wal) throws IOException {
+        StoppedHost host = SimulatedMember.stopped(id, forced);
+        long unused = SoleVoter.make(host, wal, SimulatedMember.GROUP,
+                SimulatedMember.applier(MvccStore.open(state), founders), () -> {});
+    }
+}
