@@ -298,7 +298,7 @@ class OperatingPageIT {
         }
         String withoutFlag = command(RESTORING, "jangada server");
 
-        survivor.start(command(FORCING, "jangada server"));
+        start(command(FORCING, "jangada server"), 1);
         survivor.awaitLogged(page.quoted(FORCING, "forced a new cluster with this member alone"));
         assertThat(survivor.logged()).contains(page.quoted(FORCING, "kept-uncommitted-entries"));
         survivor.stop();
