@@ -193,7 +193,9 @@ class ExportTest {
                 .isInstanceOf(SessionResult.Unknown.class);
         old.result(leading.export(FILE));
         RaftNode<SessionAnswer<Integer>> other = nodes.get((int) id % 3);
-        session(other);
+        for (int i = 0; i < 5; i++) {
+            session(other);
+        }
         Session<Integer> later = session(other);
 
         Journal journal = new Journal();

@@ -29,6 +29,7 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.Command;
 import io.jangada.server.backup.RevisionBump;
+import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.EmptyState;
@@ -39,6 +40,7 @@ import io.jangada.wal.WalIdentity;
 import io.jangada.wal.WalRecovery;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -46,8 +48,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backups of a stopped member. Its latest data may be in the state on disk or only in the log. */
 class StoppedMemberTest {
@@ -128,12 +133,36 @@ class StoppedMemberTest {
         }
     }
 
-    /** Version 1 refuses the deep transaction, and version 2 applies it. The log has the format of version 2, and no entry that says so. */
-    @Test
-    void emptyStateOfAnEarlierReleaseAppliesTheLogByItsVersion() throws Exception {
+    /** Version 1 refuses the deep transaction, and version 2 applies it. Only the format of the log tells the version. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 1"})
+    void emptyStateOfAnEarlierReleaseAppliesTheLogByItsVersion(int format, long keys)
+            throws Exception {
         Path data = folder.resolve("data");
         writeDeepTransaction(data);
-        assertThat(restored(save(data), LAST)).isEqualTo(LAST);
+        setFormat(data.resolve("member/wal/%016x.wal".formatted(1)), format);
+        try (SnapshotFile saved = SnapshotFile.open(save(data))) {
+            assertThat(saved.status().keys()).isEqualTo(keys);
+        }
+    }
+
+    /*
+     * The header has 64 bytes: the format at 8, and the checksum of the others at 12. Behind it, the formats differ only in unwritten
+     * space, where format 1 has zeros for the word "free".
+     */
+    private static void setFormat(Path segment, int format) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        ByteBuffer file = ByteBuffer.wrap(bytes).putInt(8, format);
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, 12);
+        crc.update(bytes, 16, 48);
+        file.putInt(12, (int) crc.getValue());
+        for (int at = 64; format == 1 && at < bytes.length; at += Long.BYTES) {
+            if (file.getLong(at) == 0x66726565L) {
+                file.putLong(at, 0);
+            }
+        }
+        Files.write(segment, bytes);
     }
 
     @Test
