@@ -214,7 +214,7 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every running member serves requests.
+     * Waits until every running member serves requests and votes. A test may then stop a minority.
      *
      * @throws StartException if a member stops before that
      * @throws IllegalStateException if that takes more than 30 s
