@@ -109,8 +109,8 @@ record Jars(List<Path> files) {
     }
 
     private static boolean isVisible(Class<?> type) {
-        Class<?> outer = type.getDeclaringClass();
-        return isVisible(type.getModifiers()) && (outer == null || isVisible(outer));
+        return isVisible(type.getModifiers())
+                && (type.getDeclaringClass() == null || isVisible(type.getDeclaringClass()));
     }
 
     static boolean isVisible(int modifiers) {
