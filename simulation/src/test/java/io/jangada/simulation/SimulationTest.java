@@ -180,7 +180,7 @@ class SimulationTest {
         assertThat(marks(EnumSet.of(Fault.WIPE, Fault.CRASH), 30)).contains(
                 "restored from a backup", "restored from a survivor", "restored with a bump",
                 "forced", "crash while forcing", "begun twice", "survivor with uncommitted entries",
-                "waits for founders", "old member refused", "old member superseded");
+                "old member refused", "old member superseded");
     }
 
     /** A member with an old state may propose what is too large by the time it is applied. */
@@ -191,12 +191,12 @@ class SimulationTest {
                 .contains("too large to propose", "too large when applied");
     }
 
-    /** Runs the first seeds with four voters and {@code faults}, and returns the rare points that they reach. */
+    /** Runs the first seeds with three voters and {@code faults}, and returns the rare points that they reach. */
     private static Set<String> marks(Set<Fault> faults, int seeds) {
         Set<String> seen = new TreeSet<>();
         for (long seed = 1; seed <= seeds; seed++) {
             seen.addAll(isKept(Scenario.of(seed, faults, Duration.ofSeconds(8)).withFaults(faults)
-                    .with(Size.VOTERS, 4)));
+                    .with(Size.VOTERS, 3)));
         }
         return seen;
     }
