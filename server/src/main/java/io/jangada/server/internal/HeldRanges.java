@@ -12,7 +12,6 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
-import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +143,7 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
             RangePage page;
             do {
                 page = RangeReader.page(view, rest, 0, PAGE_BYTES);
-                leftBytes -= EntryMemory.olderDeletionBytes(page.keyValues().size(),
+                leftBytes -= olderDeletionBytes(page.keyValues().size(),
                         page.keyValues().stream().mapToLong(kv -> kv.key().size()).sum());
                 if (leftBytes < 0) {
                     return false;
@@ -155,5 +154,13 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
             } while (page.hasMore());
         }
         return true;
+    }
+
+    /**
+     * The memory in which the programs of versions 1 and 2 delete keys. They need three times as many copies of each key as
+     * {@link Allowance#deletionBytes} estimates, since they encode the whole batch in the heap.
+     */
+    static long olderDeletionBytes(long count, long keyBytes) {
+        return Allowance.deletionBytes(count, 3 * keyBytes);
     }
 }

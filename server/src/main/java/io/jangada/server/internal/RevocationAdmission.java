@@ -7,7 +7,6 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.Applier;
-import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.concurrent.RejectedExecutionException;
@@ -71,7 +70,7 @@ public final class RevocationAdmission {
             if (!isFirstVersion && ++count > SECOND_VERSION_KEYS_MAX) {
                 break;
             }
-            leftBytes -= EntryMemory.olderDeletionBytes(1, key.size());
+            leftBytes -= HeldRanges.olderDeletionBytes(1, key.size());
             if (isFirstVersion) {
                 leftBytes -= view.get(key).map(KeyValue::encodedBytes).orElse(0);
             }

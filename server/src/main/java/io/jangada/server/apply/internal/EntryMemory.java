@@ -27,14 +27,6 @@ public final class EntryMemory {
                 Math.max(heapBytes / 8, (heapBytes - FIXED_BYTES) / 2));
     }
 
-    /**
-     * The memory in which the programs of versions 1 and 2 delete keys. They need three times as many copies of each key as
-     * {@link Allowance#deletionBytes} estimates, since they encode the whole batch in the heap.
-     */
-    public static long olderDeletionBytes(long count, long keyBytes) {
-        return Allowance.deletionBytes(count, 3 * keyBytes);
-    }
-
     /** The memory of the smallest one of {@code members}. */
     public static long ofSmallest(List<Member> members) {
         return members.stream().mapToLong(EntryMemory::of).reduce(Allowance.ENTRY_BYTES_MAX,
