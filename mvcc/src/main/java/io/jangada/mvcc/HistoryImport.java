@@ -200,10 +200,10 @@ public final class HistoryImport implements AutoCloseable {
         flush();
         dropStrayLeaseKeys();
         pending.put(Table.META, Rows.REVISION, Rows.number(revision));
-        if (compactRevision > 0) {
+        if (compactRevision > NEVER) {
             pending.put(Table.META, Rows.COMPACT_REVISION, Rows.number(compactRevision));
         }
-        if (finishedCompactRevision > 0) {
+        if (finishedCompactRevision > NEVER) {
             pending.put(Table.META, Rows.FINISHED_COMPACT_REVISION,
                     Rows.number(finishedCompactRevision));
         }

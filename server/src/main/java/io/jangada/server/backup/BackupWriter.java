@@ -170,11 +170,11 @@ final class BackupWriter {
         rows.put(ByteString.copyFromUtf8(Buckets.STORAGE_VERSION),
                 ByteString.copyFromUtf8(Versions.STORAGE));
         rows.put(ByteString.copyFromUtf8(Buckets.TERM), Buckets.number(applied.last().term()));
-        if (view.compactRevision() > 0) {
+        if (view.compactRevision() >= 0) {
             rows.put(ByteString.copyFromUtf8(Buckets.SCHEDULED_COMPACT_REVISION),
                     Buckets.revision(view.compactRevision()));
         }
-        if (view.finishedCompactRevision() > 0) {
+        if (view.finishedCompactRevision() >= 0) {
             rows.put(ByteString.copyFromUtf8(Buckets.FINISHED_COMPACT_REVISION),
                     Buckets.revision(view.finishedCompactRevision()));
         }

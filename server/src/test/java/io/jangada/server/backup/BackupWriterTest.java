@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -72,6 +73,22 @@ class BackupWriterTest {
                     .isGreaterThan(revision + BATCHES);
             assertThat(store.compactRevision()).isGreaterThan(view.compactRevision());
             assertThat(told()).as("seed %s", seed).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void compactionAtRevisionZeroIsRestored(@TempDir Path folder) throws IOException {
+        ApplyBatch batch = store.beginBatch();
+        batch.compact(0);
+        batch.commit();
+        Path backup = Files.createFile(folder.resolve("backup"));
+        try (ReadView view = store.view()) {
+            SnapshotFile.write(view, backup);
+        }
+        try (SnapshotFile snapshot = SnapshotFile.open(backup);
+                MvccStore restored = MvccStore.open(new MemoryBackend())) {
+            snapshot.restore(restored.importHistory(), RevisionBump.NONE);
+            assertThat(restored.compactRevision()).isZero();
         }
     }
 

@@ -180,10 +180,11 @@ final class RandomCalls {
         }
     }
 
+    /* Never compacts at revision 0: etcd would then give the hash of that compaction for the newest revision (HashByRev). */
     private void cluster(Client caller) {
         var ignored = switch (random.nextInt(8)) {
             case 0 -> caller.kv().compact(CompactionRequest.newBuilder()
-                    .setRevision(random.nextLong(revision / 2, revision + 2)).build());
+                    .setRevision(random.nextLong(revision / 2 + 1, revision + 2)).build());
             case 1 -> caller.maintenance().alarm(AlarmRequest.newBuilder().setMemberID(OTHER_MEMBER)
                     .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                     .setAlarmValue(pick(List.of(1, 1, 2, 7))).build());
