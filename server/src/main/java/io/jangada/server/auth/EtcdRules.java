@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** How etcd treats users and roles when it applies an entry, where that differs from our own entries. For imported entries. Pure. */
 final class EtcdRules {
@@ -24,10 +25,39 @@ final class EtcdRules {
         boolean isUnchecked = request.hasCompaction() || request.hasLeaseGrant()
                 || request.hasAlarm() || (request.hasLeaseRevoke()
                         && !leases.of(request.getLeaseRevoke().getID()).iterator().hasNext());
-        return isUnchecked
-                ? Optional.empty()
-                : Decision.refusal(state, Caller.of(request.getHeader()), EntryRules.need(request),
-                        leases);
+        if (isUnchecked) {
+            return Optional.empty();
+        }
+        Caller caller = Caller.of(request.getHeader());
+        Need need = EntryRules.need(request);
+        return Decision.refusal(state, caller, need, leases)
+                .or(() -> refusesInvertedRange(state, caller.user(), need)
+                        ? Optional.of(EtcdError.PERMISSION_DENIED)
+                        : Optional.empty());
+    }
+
+    private static boolean refusesInvertedRange(AuthState state, String user, Need need) {
+        if (!(need instanceof Need.Keys(List<Need.KeyAccess> all))
+                || state.hasRole(user, AuthState.ROOT)) {
+            return false;
+        }
+        return all.stream()
+                .anyMatch(one -> one instanceof Need.KeyAccess.Range(var mode, var key, var end)
+                        && PermissionTree.isInverted(key, end)
+                        && !new PermissionTree(permissions(state, user, mode)).covers(key, end));
+    }
+
+    /* In the order in which etcd inserts them (etcd: getMergedPerms). */
+    private static List<Permission> permissions(AuthState state, String user, Need.Mode mode) {
+        Permission.Type type = mode == Need.Mode.READ
+                ? Permission.Type.READ
+                : Permission.Type.WRITE;
+        return state.user(user).stream().flatMap(known -> known.getRolesList().stream())
+                .flatMap(role -> Stream.ofNullable(state.roles().get(role)))
+                .flatMap(role -> role.getKeyPermissionList().stream())
+                .filter(one -> one.getPermType() == type
+                        || one.getPermType() == Permission.Type.READWRITE)
+                .toList();
     }
 
     /**

@@ -154,6 +154,24 @@ class EtcdEntriesTest {
         assertThat(keys(client)).containsExactly("allowed");
     }
 
+    /** The tree of these permissions has "c" at its top. The search for "e" passes it only if the range ends after "c". */
+    @Test
+    void rangeThatEndsBeforeItsKeyIsPermittedAsInEtcd() throws Exception {
+        EtcdDirectory directory = withRoot().request(addUser("ann", "p")).request(addRole("r"))
+                .request(grantRole("ann", "r"));
+        for (String key : List.of("a", "c", "e")) {
+            directory.request(permit("r", key, key + "z", Permission.Type.READWRITE));
+        }
+        directory.request(enableAuth());
+        for (String range : List.of("ca", "ea", "ec", "ed")) {
+            directory.request(by("ann", 9, txn(putOp(range), RequestOp.newBuilder()
+                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes(range.substring(0, 1)))
+                            .setRangeEnd(bytes(range.substring(1)))))));
+        }
+
+        assertThat(keys(asRoot(imported(directory)))).containsExactly("ca", "ed");
+    }
+
     @Test
     void grantReplacesOnlyTheFirstPermissionWithItsKey() throws Exception {
         Client client = imported(EtcdDirectory.in(folder).request(addRole("r"))
