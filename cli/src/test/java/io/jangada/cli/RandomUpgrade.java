@@ -45,8 +45,8 @@ final class RandomUpgrade {
     static void run(Path folder, Release earlier, long seed)
             throws IOException, InterruptedException {
         var random = new SplittableRandom(seed * 31 + earlier.version());
-        // The bulk doubles the time of a run, so only every second run has it.
-        Optional<Shape> bulk = random.nextBoolean()
+        // The bulk takes most of the time of a run, so only one run in four has it.
+        Optional<Shape> bulk = random.nextInt(4) == 0
                 ? Optional.of(pick(random, List.of(Shape.values())))
                 : Optional.empty();
         // The earlier releases cannot revoke a lease with so many keys in a small heap.

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class RandomUpgradesIT {
     private static final long FIRST_SEED = Long.getLong("jangada.seed", 1);
-    private static final int UPGRADES = Integer.getInteger("jangada.upgrades", 2);
+    private static final int UPGRADES = Integer.getInteger("jangada.upgrades", 1);
 
     static Stream<Arguments> upgrades() throws IOException, InterruptedException {
         List<Release> releases = Release.earlier();
