@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * One rolling upgrade of three members, with faults and large requests between its steps. The seed decides the steps, but not their timing.
  * For one thread.
  *
- * <p>The steps avoid one fault that no later release can repair: a member of an earlier release admits requests by its own heap, and ends
- * peers with a smaller one.
+ * <p>The steps avoid one fault that no later release can repair: a member of an earlier release admits requests that end members with a
+ * small heap. It looks only at its own heap, and 33288d1e also counts too little for long keys.
  */
 final class RandomUpgrade {
     private static final int MEMBER_COUNT = 3;
@@ -128,7 +128,7 @@ final class RandomUpgrade {
     }
 
     private void sendBulkRequest(BulkKeys keys) {
-        MemberProcess receiver = any(this::admitsForAll);
+        MemberProcess receiver = any(this::mayReceiveBulk);
         if (keys.shape() == Shape.MANY_KEYS && random.nextBoolean()) {
             keys.revoke(receiver);
         } else if (random.nextBoolean()) {
@@ -140,8 +140,8 @@ final class RandomUpgrade {
         }
     }
 
-    private boolean admitsForAll(MemberProcess receiver) {
-        return cluster.isUpgraded(receiver) || cluster.heap(receiver) == Heap.SMALL
+    private boolean mayReceiveBulk(MemberProcess member) {
+        return cluster.isUpgraded(member)
                 || cluster.members().stream().noneMatch(one -> cluster.heap(one) == Heap.SMALL);
     }
 
