@@ -21,20 +21,22 @@ class SmallHeapIT {
 
     @Test
     void smallMemberAppliesWhatTheLargeOneAdmits() throws Exception {
-        MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(), cluster -> {
-            MemberProcess large = cluster.members().getFirst();
-            BulkKeys keys = BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS);
-            keys.read(large);
-            keys.delete(large);
-            assertThat(large.logged()).contains("needs more memory than a member has");
-        });
+        MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(),
+                cluster -> {
+                    MemberProcess large = cluster.members().getFirst();
+                    BulkKeys keys = BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS);
+                    keys.read(large);
+                    keys.delete(large);
+                    assertThat(large.logged()).contains("needs more memory than a member has");
+                });
     }
 
     @Test
     void smallMemberRevokesALeaseThatExceedsItsHeap() throws Exception {
-        MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(), cluster -> {
-            MemberProcess large = cluster.members().getFirst();
-            BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS).revoke(large);
-        });
+        MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(),
+                cluster -> {
+                    MemberProcess large = cluster.members().getFirst();
+                    BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS).revoke(large);
+                });
     }
 }

@@ -407,7 +407,8 @@ public final class EtcdServer implements AutoCloseable {
         openOnceCaughtUp(parts.member(), first, () -> {
             registry.open(services.services(), services.guards());
             console.serve(services.access(), parts.peers());
-            new Publisher(parts.member(), EntryMemory.ofProcess(), () -> published(parts.member())).start();
+            new Publisher(parts.member(), EntryMemory.ofProcess(), () -> published(parts.member()))
+                    .start();
         });
     }
 
