@@ -526,7 +526,7 @@ class BackupTest {
         var config = OneMember.config(data).walDir(damaged.resolve("wal")).build();
         assertThatThrownBy(() -> Restoration.restore(config, snapshot, false, RevisionBump.NONE))
                 .isInstanceOf(IOException.class);
-        assertThat(data).isEmptyDirectory();
+        assertThat(data).doesNotExist();
     }
 
     @Test

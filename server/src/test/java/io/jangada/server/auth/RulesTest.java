@@ -36,7 +36,8 @@ final class RulesTest {
 
     static Stream<FieldDescriptor> requests() {
         return InternalRaftRequest.getDescriptor().getFields().stream()
-                .filter(field -> !List.of("header", "ID").contains(field.getName()));
+                .filter(field -> !List.of("header", "ID", "grant_index_max")
+                        .contains(field.getName()));
     }
 
     @ParameterizedTest
