@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -160,14 +161,35 @@ final class Durability {
     }
 
     private Image image(Predicate<Node> keepsName, boolean keepsContent) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            all.forEach(this::find);
-        }
+        findAll(folder);
         // RocksDB deletes its files unseen.
         nodes.removeIf(node -> node.place != null && !Files.exists(node.path()));
         Image image = new Image();
         add(image, top, Path.of(""), keepsName, keepsContent);
         return image;
+    }
+
+    /* Unlike Files.walk, this does not fail if a file vanishes. */
+    private void findAll(Path path) throws IOException {
+        find(path);
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> all = Files.list(path)) {
+                for (Path one : all.toList()) {
+                    findAll(one);
+                }
+            }
+        }
+    }
+
+    /* A thread of RocksDB deletes obsolete files at any moment. The crash then counts as one after that deletion. */
+    private static void copy(Path real, Path to) throws IOException {
+        try {
+            Files.copy(real, to);
+        } catch (NoSuchFileException vanished) {
+            if (!real.resolveSibling("").endsWith("db")) {
+                throw vanished;
+            }
+        }
     }
 
     private void add(Image image, Node directory, Path at, Predicate<Node> keepsName,
@@ -187,7 +209,7 @@ final class Durability {
                         to -> Files.write(to, forced));
             } else {
                 Path real = node.path();
-                image.add(path, state(Files.size(real), node.writes), to -> Files.copy(real, to));
+                image.add(path, state(real.toFile().length(), node.writes), to -> copy(real, to));
             }
         }
     }
