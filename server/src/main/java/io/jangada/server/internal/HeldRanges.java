@@ -126,12 +126,23 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
                 EtcdError.REQUEST_TOO_LARGE);
         Allowance entry = new Allowance(entryBytesMax, EtcdError.REQUEST_TOO_LARGE);
         try {
-            returned.forEach(range -> RangeReader.measure(view, range, answer));
+            returned.forEach(range -> measure(view, range, answer));
             entry.take(answer.takenBytes());
             deleted.forEach(range -> RangeReader.measureDeletion(view, range, entry));
             return true;
-        } catch (RequestRejected rejected) { // Other errors are reported when the entry is applied.
-            return rejected.error() != EtcdError.REQUEST_TOO_LARGE;
+        } catch (RequestRejected tooLarge) {
+            return false;
+        }
+    }
+
+    /* A range at a revision that does not exist holds nothing. The others still count: it may be in the branch that is not taken. */
+    private static void measure(ReadView view, RangeRequest range, Allowance allowance) {
+        try {
+            RangeReader.measure(view, range, allowance);
+        } catch (RequestRejected rejected) {
+            if (rejected.error() == EtcdError.REQUEST_TOO_LARGE) {
+                throw rejected;
+            }
         }
     }
 

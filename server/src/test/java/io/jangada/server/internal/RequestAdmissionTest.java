@@ -88,6 +88,17 @@ class RequestAdmissionTest {
     }
 
     @Test
+    void rangeAtAFutureRevisionDoesNotHideTheOthers() {
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(range().setRevision(1_000)))
+                .addFailure(RequestOp.newBuilder().setRequestRange(range())).build();
+        try (AppliedLog log = new AppliedLog(1)) {
+            log.fill(12, 1 << 20, 0);
+            assertThat(admits(log, HeldRanges.of(txn))).isFalse();
+        }
+    }
+
+    @Test
     void onlyAFewSingleKeysNeedNoCheck() {
         RequestOp read = RequestOp.newBuilder().setRequestRange(range().clearRangeEnd()).build();
         TxnRequest.Builder txn = TxnRequest.newBuilder()
