@@ -48,6 +48,7 @@ class NewClusterIT {
                     cluster.start(single, Release.THIS_BUILD);
                     assertThat(single.logged()).contains("forced a new cluster");
                     cluster.ledger().assertKeptBy(single);
+                    cluster.awaitVersion(earlier, Release.THIS_BUILD);
                 });
     }
 
