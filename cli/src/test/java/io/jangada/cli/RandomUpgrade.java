@@ -21,8 +21,11 @@ import java.util.stream.Stream;
  * One rolling upgrade of three members, with faults and large requests between its steps. The seed decides the steps, but not their timing.
  * For one thread.
  *
- * <p>The steps avoid one fault that no later release can repair: a member of an earlier release admits requests that end members with a
- * small heap. It looks only at its own heap, and 33288d1e also counts too little for long keys.
+ * <p>The steps avoid two faults of the earlier releases that no later release can repair. Both end members with a small heap:
+ * <ul>
+ * <li>Such a release admits requests that need more memory. It looks only at its own heap, and 33288d1e also counts too little for long keys.
+ * <li>It holds all entries that it has not applied in memory. So it cannot catch up with the bulk from an empty disk.
+ * </ul>
  */
 final class RandomUpgrade {
     private static final int MEMBER_COUNT = 3;
@@ -79,8 +82,10 @@ final class RandomUpgrade {
             // A fault could hide a difference, since a wiped member gets the state of another.
             cluster.assertAgreement();
             cluster.awaitReady();
-            maybeFault();
-            maybeGoBack();
+            Predicate<MemberProcess> oldMayBeWiped = member -> bulk.isEmpty()
+                    || cluster.heap(member) != Heap.SMALL;
+            maybeFault(oldMayBeWiped);
+            maybeGoBack(oldMayBeWiped);
         } while (!isComplete());
         bulk.ifPresent(keys -> assertThat(keys.revoke(any(cluster::isUpgraded))).isTrue());
     }
@@ -145,7 +150,8 @@ final class RandomUpgrade {
                 || cluster.members().stream().noneMatch(one -> cluster.heap(one) == Heap.SMALL);
     }
 
-    private void maybeFault() throws IOException, InterruptedException {
+    private void maybeFault(Predicate<MemberProcess> oldMayBeWiped)
+            throws IOException, InterruptedException {
         MemberProcess victim = any(member -> true);
         Release release = cluster.release(victim);
         switch (random.nextInt(10)) {
@@ -155,7 +161,9 @@ final class RandomUpgrade {
             }
             case 2, 3 -> {
                 end(victim);
-                cluster.wipe(victim);
+                if (release.equals(THIS_BUILD) || oldMayBeWiped.test(victim)) {
+                    cluster.wipe(victim);
+                }
                 cluster.start(victim, release);
             }
             case 4 -> killAll();
@@ -176,12 +184,15 @@ final class RandomUpgrade {
         cluster.awaitReady();
     }
 
-    private void maybeGoBack() throws IOException, InterruptedException {
+    private void maybeGoBack(Predicate<MemberProcess> oldMayBeWiped)
+            throws IOException, InterruptedException {
         if (!hasGoneBack && !isComplete() && random.nextInt(5) == 0) {
             hasGoneBack = true;
             MemberProcess member = any(cluster::isUpgraded);
-            end(member);
-            cluster.goBack(member, earlier);
+            if (oldMayBeWiped.test(member)) { // The way back may need an empty disk.
+                end(member);
+                cluster.goBack(member, earlier);
+            }
         }
     }
 
