@@ -188,6 +188,14 @@ public final class LoopbackHub {
             }
             others = List.copyOf(members.values());
         }
-        others.forEach(other -> other.lose(network.member()));
+        long left = network.member();
+        for (LoopbackNetwork other : others) {
+            // A refusal needs a link that works in both directions.
+            if (isCut(other.member(), left) || isCut(left, other.member())) {
+                other.lose(left);
+            } else {
+                other.findGone(left);
+            }
+        }
     }
 }

@@ -135,6 +135,16 @@ final class LoopbackNetwork implements Network {
         met.remove(peer);
     }
 
+    /** Notes that {@code peer} has closed its network. Tells the listener if they were connected. */
+    void findGone(long peer) {
+        synchronized (this) {
+            if (!met.remove(peer) || !admits(peer)) {
+                return;
+            }
+        }
+        executor.execute(() -> ifStarted(to -> to.gone(peer)));
+    }
+
     private synchronized boolean sendsTo(long peer) {
         return admits(peer) && met.contains(peer);
     }

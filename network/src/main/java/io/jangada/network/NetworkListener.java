@@ -42,6 +42,16 @@ public interface NetworkListener {
     default void connected(long peer) {}
 
     /**
+     * The process of {@code peer} has ended, as far as the network can tell: the connection to the
+     * peer broke, and its address now refuses connections. A timeout causes no call, and neither
+     * does a connection that breaks and comes back. This is a hint and no proof, because a firewall
+     * or a proxy can refuse too. Messages that the peer sent earlier may still arrive.
+     *
+     * <p>Called at most once after each {@link #connected}, on an event loop; must not block.
+     */
+    default void gone(long peer) {}
+
+    /**
      * A note has arrived from a peer, whose ID the handshake has checked. Called on an event loop;
      * must not block.
      *

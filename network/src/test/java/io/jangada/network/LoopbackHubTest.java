@@ -65,6 +65,21 @@ class LoopbackHubTest {
     }
 
     @Test
+    void aMemberThatClosesIsGone() {
+        two.close();
+        run();
+        assertThat(first.gone).containsExactly(2L);
+    }
+
+    @Test
+    void aMemberThatClosesBehindACutIsOnlySilent() {
+        hub.cut(2, 1);
+        two.close();
+        run();
+        assertThat(first.gone).isEmpty();
+    }
+
+    @Test
     void membersThatStartBehindACutMeetWhenItEnds() throws ListenException {
         hub.isolate(2);
         two.close();

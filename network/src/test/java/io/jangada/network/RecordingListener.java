@@ -33,6 +33,8 @@ public final class RecordingListener implements NetworkListener {
     public volatile Consumer<Consumer<Bytes>> onNote = ignored -> {};
     /** Who connected. */
     public final BlockingQueue<Long> connected = new LinkedBlockingQueue<>();
+    /** The peers whose process has ended. */
+    public final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
     /** Who says that this member was removed. */
     public final BlockingQueue<Long> removedBy = new LinkedBlockingQueue<>();
     /** What is told of groups, by their numbers. */
@@ -61,6 +63,11 @@ public final class RecordingListener implements NetworkListener {
     /** What was kept. */
     public final AtomicReference<Bytes> partial = new AtomicReference<>(Bytes.EMPTY);
     private final AtomicReference<@Nullable SnapshotOffer> partialOffer = new AtomicReference<>();
+
+    @Override
+    public void gone(long peer) {
+        gone.add(peer);
+    }
 
     @Override
     public void removedBy(long peer) {

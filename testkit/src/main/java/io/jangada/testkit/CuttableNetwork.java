@@ -119,6 +119,13 @@ record CuttableNetwork(Network network, long self, Links links,
         }
 
         @Override
+        public void gone(long peer) {
+            if (!links.isCut(self, peer) && !links.isCut(peer, self)) {
+                listener.gone(peer);
+            }
+        }
+
+        @Override
         public boolean receive(long group, Message message) {
             return listener.receive(group, message);
         }

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dialer {
     private static final long NO_GROUP = 0;
+    /** The system's text for ECONNREFUSED. The exception's type is the same for a timeout. */
+    private static final String REFUSED = "Connection refused";
 
     /**
      * The caller that wants a connection. The event loop calls exactly one of {@link #established}
@@ -44,6 +46,9 @@ final class Dialer {
          * {@link #failed} follows.
          */
         default void removed() {}
+
+        /** No process listens at {@code address}. The attempt continues with the next address. */
+        default void refusedAt(SocketAddress address) {}
 
         /** The time limits for each address. */
         Patience patience();
@@ -180,7 +185,12 @@ final class Dialer {
                     current.begin();
                 } else {
                     String reason = reason(result.cause());
-                    onLoop(() -> current.closed(reason));
+                    onLoop(() -> {
+                        if (!done && reason.contains(REFUSED)) {
+                            attempt.refusedAt(address);
+                        }
+                        current.closed(reason);
+                    });
                 }
             });
         }

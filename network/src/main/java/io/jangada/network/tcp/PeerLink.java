@@ -69,6 +69,8 @@ final class PeerLink {
     private int failures;
     /** The address where the peer was reached last; empty before that. */
     private Optional<SocketAddress> reached = Optional.empty();
+    /** Whether the listener has heard since the last connection that the peer is gone. */
+    private boolean isGone;
     private @Nullable HostPort dialed;
     private @Nullable Attempt attempt;
     private @Nullable Connection connection;
@@ -266,6 +268,7 @@ final class PeerLink {
             reached = Optional.ofNullable(established.channel().remoteAddress());
             triedAddresses = 0;
             failures = 0;
+            isGone = false;
             backoff.reset();
             loggedFailures.clear();
             status = new PeerStats.Connection(Optional.of(clock.instant()),
@@ -290,6 +293,15 @@ final class PeerLink {
         @Override
         public void removed() {
             listener.removedBy(id);
+        }
+
+        /* A running peer may refuse at its other addresses, so only the last working one counts. */
+        @Override
+        public void refusedAt(SocketAddress place) {
+            if (!isGone && wasReachedAt(place)) {
+                isGone = true;
+                listener.gone(id);
+            }
         }
 
         @Override

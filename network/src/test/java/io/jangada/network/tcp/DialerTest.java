@@ -111,6 +111,36 @@ class DialerTest {
     }
 
     @Test
+    void aPeerThatClosesAndThenRefusesIsGoneOnce() throws Exception {
+        addresses = new String[]{"127.0.0.1"};
+        PeerLink link = open(Members.LIMITS);
+        try (RawPeer peer = RawPeer.accept(server)) {
+            peer.welcome(2);
+            assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
+            server.close();
+        }
+        awaitFailure(link, "Connection refused");
+        addresses = new String[]{"127.0.0.1", NOBODYS};
+        awaitFailure(link, NOBODYS);
+        link.close().sync();
+        assertThat(heard.gone).containsExactly(2L);
+    }
+
+    @Test
+    void aPeerWhoseConnectionBreaksAndComesBackIsNotGone() throws Exception {
+        addresses = new String[]{NOBODYS, "127.0.0.1"};
+        PeerLink link = open(Members.LIMITS);
+        for (int i = 0; i < 3; i++) {
+            try (RawPeer peer = RawPeer.accept(server)) {
+                peer.welcome(2);
+                assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
+            }
+        }
+        link.close().sync();
+        assertThat(heard.gone).isEmpty();
+    }
+
+    @Test
     void patienceDoublesUpToTheLimits() {
         TcpLimits.Times times = TcpLimits.DEFAULTS.times();
         assertThat(Patience.after(0, times)).isEqualTo(new Patience(500, 625));
