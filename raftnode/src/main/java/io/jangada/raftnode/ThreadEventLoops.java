@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.loops.ThreadEventLoop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  */
 public final class ThreadEventLoops implements EventLoops, AutoCloseable {
     private final ExecutorService background = Executors.newCachedThreadPool(
-            Thread.ofPlatform().daemon().name("raft-background-", 0).factory());
+            Interrupts.sharing(Thread.ofPlatform().daemon().name("raft-background-", 0).factory()));
 
     /** Starts without threads; each loop creates its own. */
     public ThreadEventLoops() {}

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.apply;
 
 import io.jangada.raftnode.Command;
+import io.jangada.raftnode.loops.Interrupts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ public final class OneByOne<R> {
         for (Command command : batch) {
             try {
                 results.add(each.apply(command));
+                Interrupts.clear();
             } catch (RuntimeException own) {
                 failure = own;
                 break;

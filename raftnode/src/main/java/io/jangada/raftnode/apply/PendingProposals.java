@@ -9,6 +9,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Proposal;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.loops.Interrupts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -91,6 +92,7 @@ public final class PendingProposals<T> {
         private void end(T ending) {
             ended = true;
             future.complete(ending);
+            Interrupts.clear();
         }
     }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A loop with its own platform thread. The thread sleeps only if no task is queued. While it
  * sleeps, a thread that adds a task {@linkplain #executeInPlace in place} runs that task itself.
- * The queue has no limit; the callers limit their tasks.
+ * The queue has no limit; the callers limit their tasks. No task begins on an interrupted thread:
+ * see {@link Interrupts}.
  */
 public final class ThreadEventLoop implements EventLoop {
     private static final int CHUNK = 1024;
@@ -176,7 +177,7 @@ public final class ThreadEventLoop implements EventLoop {
         boolean changed = true;
         try {
             Runnable task;
-            for (int i = 0; i < IN_PLACE_MAX && (task = tasks.poll()) != null; i++) {
+            for (int i = 0; i < IN_PLACE_MAX && (task = nextInPlace()) != null; i++) {
                 runOne(task);
             }
             changed = timersChanged;
@@ -188,7 +189,14 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
+    /** An interrupted caller keeps its flag, and leaves the tasks to the loop's own thread. */
+    private @Nullable Runnable nextInPlace() {
+        Interrupts.clear();
+        return Thread.currentThread().isInterrupted() ? null : tasks.poll();
+    }
+
     private void run() {
+        Interrupts.markShared();
         while (true) {
             boolean worked = runDue();
             Runnable task;
@@ -221,8 +229,10 @@ public final class ThreadEventLoop implements EventLoop {
         try {
             task.run();
         } catch (Throwable thrown) { // The loop's owner decides what to do.
+            Interrupts.clear();
             failed.accept(thrown);
         }
+        Interrupts.clear();
     }
 
     /*
@@ -241,6 +251,7 @@ public final class ThreadEventLoop implements EventLoop {
             } else if (!take(thread)) {
                 LockSupport.parkNanos(this, LENT_NANOS);
             }
+            Interrupts.clear(); // A watchdog may interrupt after its task has ended.
             woken = inLoop();
         }
         if (givesWay) {

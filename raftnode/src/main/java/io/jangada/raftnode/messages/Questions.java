@@ -7,6 +7,7 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.loops.Interrupts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,7 @@ public final class Questions {
         if (!note.isAnswer()) {
             answerer.answer(from, note.body(), answer -> reply
                     .accept(new QuestionNote(true, note.number(), answer).encode()));
+            Interrupts.clear();
             return;
         }
         Open asked = open.get(note.number());
@@ -119,6 +121,7 @@ public final class Questions {
         Open ended = open.remove(number);
         if (ended != null) {
             ended.future().complete(result);
+            Interrupts.clear();
         }
     }
 

@@ -9,6 +9,7 @@ import io.jangada.raftnode.apply.AppliedIndex;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.loops.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -231,6 +232,7 @@ public final class LocalReads {
             refuse(permit, DropReason.NOT_A_MEMBER);
         } else {
             permit.complete(new ReadResult.Ready(applier.index()));
+            Interrupts.clear();
         }
     }
 
