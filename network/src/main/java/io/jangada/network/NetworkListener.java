@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Receives the events of a {@link Network}. Calls for one peer come in order; calls for different
- * peers may overlap. Event loops call {@link #receive} and {@link #unreachable}, which must not
+ * Receives the events of a {@link Network}. A peer's appends and proposals come in order, and so do
+ * its other messages and notes. All other calls may overlap. Event loops call {@link #receive} and {@link #unreachable}, which must not
  * block. {@link #openSnapshot} may block.
  */
 public interface NetworkListener {

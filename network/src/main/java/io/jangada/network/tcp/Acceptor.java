@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts connections from peers, after checking their introduction. Each peer has at most one
- * stream of messages: a new one replaces the old one, which must be dead. Thread-safe; each
+ * stream of messages and one of entries: a new one replaces the old one, which must be dead.
+ * Thread-safe; each
  * connection belongs to its event loop.
  */
 final class Acceptor {
@@ -61,6 +62,7 @@ final class Acceptor {
     private final Compression compression;
     private final Doorkeeper doorkeeper;
     private final ConcurrentHashMap<Long, Connection> streams = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Connection> entryStreams = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger snapshots = new AtomicInteger();
     /** The reasons of the latest refusals, the oldest first. Guarded by its own lock. */
@@ -121,9 +123,13 @@ final class Acceptor {
                 .bind(place);
     }
 
-    /** Closes the connection from {@code peer}. */
+    /** Closes the streams of messages and entries from {@code peer}. */
     void disconnect(long peer, String reason) {
-        Connection stream = streams.get(peer);
+        close(streams.get(peer), reason);
+        close(entryStreams.get(peer), reason);
+    }
+
+    private static void close(@Nullable Connection stream, String reason) {
         if (stream != null) {
             stream.close(reason);
         }
@@ -287,13 +293,14 @@ final class Acceptor {
     private void welcome(Connection connection, Hello hello) throws ProtocolException {
         Conversation next = switch (hello.stream()) {
             case MESSAGES -> messages(connection, hello.from());
+            case ENTRIES -> entries(connection, hello.from());
             case SNAPSHOT -> snapshot(connection, hello.from());
         };
         Compression agreed = compression.and(hello.compression());
         connection.agree(agreed);
         connection.become(next, limits.frameBytesMax());
         ByteBuffer body = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                .putLong(identity.memberId()).putInt(agreed.bit()).flip();
+                .putLong(identity.memberId()).putInt(agreed.bit() | Hello.ACCEPTS_ENTRIES).flip();
         connection.send(FrameKind.WELCOME, NO_GROUP, hello.hasCredential()
                 ? Hello.withCredential(body, doorkeeper.credential())
                 : body);
@@ -301,10 +308,7 @@ final class Acceptor {
 
     private Conversation messages(Connection connection, long from) {
         peers.connected(from);
-        Connection older = streams.put(from, connection);
-        if (older != null) {
-            older.close("the peer has connected again");
-        }
+        close(streams.put(from, connection), "the peer has connected again");
         connection.watch(limits.times().keepAliveMillis());
         LOG.log(System.Logger.Level.INFO, () -> "accepted peer=" + Long.toHexString(from)
                 + " address=" + connection.remote());
@@ -315,6 +319,14 @@ final class Acceptor {
                                 + Long.toHexString(from) + " reason=\"" + reason + "\"");
                     }
                 });
+    }
+
+    private Conversation entries(Connection connection, long from) {
+        close(entryStreams.put(from, connection), "the peer has connected again");
+        connection.watch(limits.times().keepAliveMillis());
+        var incoming = new Incoming(connection, identity, from, listener, peers,
+                ignored -> entryStreams.remove(from, connection));
+        return new Receipts(connection, incoming, limits.times());
     }
 
     private Conversation snapshot(Connection connection, long from) throws ProtocolException {

@@ -175,6 +175,13 @@ final class Connection extends ByteToMessageDecoder {
     }
 
     @Override
+    public void channelRead(ChannelHandlerContext ctx, Object read) throws Exception {
+        int bytes = read instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        super.channelRead(ctx, read);
+        conversation.arrived(bytes);
+    }
+
+    @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (!channel.isOpen()) {
             in.skipBytes(in.readableBytes());

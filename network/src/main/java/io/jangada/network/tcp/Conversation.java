@@ -14,6 +14,9 @@ interface Conversation {
      */
     void frame(FrameKind kind, long group, ByteBuffer body) throws ProtocolException;
 
+    /** More bytes have arrived, perhaps only a part of a frame. */
+    default void arrived(int bytes) {}
+
     /** Nothing has arrived for the time that {@link Connection#watch} has set. */
     void idle();
 

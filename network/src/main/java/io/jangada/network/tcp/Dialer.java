@@ -38,6 +38,9 @@ final class Dialer {
         /** The peer has accepted the connection. The returned conversation continues with it. */
         Conversation established(Connection connection);
 
+        /** The peer accepts {@link StreamKind#ENTRIES}. Called before {@link #established}. */
+        default void acceptsEntries() {}
+
         /** No address has led to the peer. */
         void failed(String reason);
 
@@ -223,6 +226,7 @@ final class Dialer {
         private final String remote;
         private @Nullable Connection connection;
         private boolean isWelcomed;
+        private int features;
         private boolean closed;
 
         Opening(Dialing dialing, String remote) {
@@ -265,7 +269,8 @@ final class Dialer {
                 throw new ProtocolException("another member answers there");
             }
             isWelcomed = true;
-            current.agree(compression.and(Compression.of(body.getInt())));
+            features = body.getInt();
+            current.agree(compression.and(Compression.of(features)));
             Bytes shown = body.hasRemaining() ? Hello.credential(body) : Bytes.EMPTY;
             doorkeeper.decide(current, dialing.hello.to(), shown,
                     verdict -> decided(current, verdict));
@@ -275,6 +280,9 @@ final class Dialer {
             switch (verdict) {
                 case Admission.Admitted ignored -> {
                     dialing.done = true;
+                    if ((features & Hello.ACCEPTS_ENTRIES) != 0) {
+                        dialing.attempt.acceptsEntries();
+                    }
                     current.become(dialing.attempt.established(current), limits.frameBytesMax());
                 }
                 case Admission.Refused(String reason) -> current.close(reason);

@@ -6,15 +6,15 @@ enum FrameKind {
     /** The first frame of a connection. Body: {@link Hello}. */
     HELLO(1),
     /**
-     * Accepts the connection. Body: the ID of the accepting member, the agreed compression, and
-     * its credential if both speak {@link Hello#CREDENTIALS}.
+     * Accepts the connection. Body: the ID of the accepting member, the agreed compression with
+     * {@link Hello#ACCEPTS_ENTRIES}, and its credential if both speak {@link Hello#CREDENTIALS}.
      */
     WELCOME(2),
     /** Refuses and closes the connection. Body: the reason in UTF-8. */
     REFUSAL(3),
     /** Requests a PONG. No body. */
     PING(4),
-    /** Answers a PING. No body. */
+    /** Answers a PING, or shows that a stream of entries keeps arriving. No body. */
     PONG(5),
     /** A message of a group. Body: raftpb. */
     MESSAGE(6),

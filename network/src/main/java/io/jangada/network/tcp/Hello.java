@@ -23,6 +23,11 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
     static final int FIRST = 1;
     /** In this version, HELLO and WELCOME end with a credential: see {@link Admission}. */
     static final int CREDENTIALS = 2;
+    /**
+     * A bit beside the compression in WELCOME: the member accepts {@link StreamKind#ENTRIES}. It
+     * holds in all protocol versions. Earlier releases neither set it nor look at it.
+     */
+    static final int ACCEPTS_ENTRIES = 2;
 
     /** The protocol versions that a member speaks, and its credential; that is empty before {@link #CREDENTIALS}. */
     record Offer(int oldest, int newest, Bytes credential) {
@@ -53,6 +58,7 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
         byte kind = switch (stream) {
             case MESSAGES -> 1;
             case SNAPSHOT -> 2;
+            case ENTRIES -> 3;
         };
         ByteBuffer head = ByteBuffer.allocate(BYTES).putInt(MAGIC).putShort((short) offer.oldest())
                 .putShort((short) offer.newest()).put(kind).putLong(clusterId).putLong(from)
@@ -103,6 +109,7 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
         StreamKind stream = switch (kind) {
             case 1 -> StreamKind.MESSAGES;
             case 2 -> StreamKind.SNAPSHOT;
+            case 3 -> StreamKind.ENTRIES;
             default -> throw new ProtocolException("stream of unknown kind " + kind);
         };
         int common = Math.min(newest, spoken);

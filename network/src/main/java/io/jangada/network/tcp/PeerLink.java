@@ -29,11 +29,16 @@ import org.jspecify.annotations.Nullable;
  * The stream of messages to one peer, over successive connections. Any thread may send; everything
  * else belongs to the link's event loop.
  *
+ * <p>Appends and proposals have a second connection, so that no other message waits behind them.
+ * Notes and all acknowledgements share the first one, and so keep their order. The link is only up
+ * while both connections are: otherwise a leader could stay in office without replicating. A peer
+ * of an earlier release gets everything on one connection.
+ *
  * <p>During an attempt to connect, messages wait in the queue. If the attempt fails, they are
  * dropped, and so are all messages during the pause before the next attempt. So no old messages are
  * sent after an outage. One task at a time drains the queue. The sender that starts this task sets
  * {@code draining}. The task clears it before it checks the queue again, so that it misses no
- * message. The flag stays set while there is no connection, or the connection can take no more.
+ * message. The flag stays set while an attempt to connect runs.
  */
 final class PeerLink {
     private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
@@ -74,6 +79,8 @@ final class PeerLink {
     private @Nullable HostPort dialed;
     private @Nullable Attempt attempt;
     private @Nullable Connection connection;
+    /** Set while {@code connection} is. The two are the same for a peer of an earlier release. */
+    private @Nullable Connection entries;
     private @Nullable Future<?> retry;
     private boolean closed;
     /**
@@ -175,8 +182,10 @@ final class PeerLink {
             giveUpAttempt();
             cancelRetry();
             Connection current = connection;
-            if (current != null) {
+            Connection forEntries = entries;
+            if (current != null && forEntries != null) {
                 current.close("closed by this member");
+                forEntries.close("closed by this member");
             }
             discard();
         });
@@ -215,9 +224,7 @@ final class PeerLink {
         HostPort next = address.addresses().get(nextAddress % address.addresses().size());
         triedAddresses++;
         dialed = next;
-        var current = new Attempt();
-        attempt = current;
-        current.dialing = dialer.dial(id, next, StreamKind.MESSAGES, loop, current);
+        new Attempt(next, null).begin();
     }
 
     private void replaceAddress() {
@@ -248,6 +255,9 @@ final class PeerLink {
         if (current != null && current.dialing != null) {
             current.dialing.giveUp();
         }
+        if (current != null && current.first != null) {
+            current.first.close("no longer wanted");
+        }
     }
 
     private void cancelRetry() {
@@ -258,14 +268,46 @@ final class PeerLink {
     }
 
     private final class Attempt implements Dialer.Attempt {
+        private final HostPort target;
+        /** The connection for messages, if this attempt opens the one for entries. */
+        private final @Nullable Connection first;
         private Dialer.@Nullable Dialing dialing;
+        private boolean acceptsEntries;
+
+        Attempt(HostPort target, @Nullable Connection first) {
+            this.target = target;
+            this.first = first;
+        }
+
+        void begin() {
+            attempt = this;
+            dialing = dialer.dial(id, target,
+                    first == null ? StreamKind.MESSAGES : StreamKind.ENTRIES, loop, this);
+        }
+
+        @Override
+        public void acceptsEntries() {
+            acceptsEntries = true;
+        }
 
         @Override
         public Conversation established(Connection established) {
-            var stream = new Stream(established);
+            established.watch(Math.max(1, limits.times().keepAliveMillis() / 2));
+            reached = Optional.ofNullable(established.channel().remoteAddress());
+            if (first != null) {
+                connected(first, established);
+            } else if (acceptsEntries) {
+                new Attempt(target, established).begin();
+            } else {
+                connected(established, established);
+            }
+            return new Stream(established);
+        }
+
+        private void connected(Connection established, Connection forEntries) {
             attempt = null;
             connection = established;
-            reached = Optional.ofNullable(established.channel().remoteAddress());
+            entries = forEntries;
             triedAddresses = 0;
             failures = 0;
             isGone = false;
@@ -274,14 +316,12 @@ final class PeerLink {
             status = new PeerStats.Connection(Optional.of(clock.instant()),
                     status.connects() + 1, status.lastFailure());
             told.clear();
-            established.watch(Math.max(1, limits.times().keepAliveMillis() / 2));
             LOG.log(System.Logger.Level.INFO,
                     () -> "connected to a peer peer=" + Long.toHexString(id)
                             + " address=" + established.remote());
             // Notes that the listener sends in this call leave first.
             loop.execute(this::tellConnected);
             loop.execute(PeerLink.this::drain);
-            return stream;
         }
 
         private void tellConnected() {
@@ -316,7 +356,7 @@ final class PeerLink {
 
         @Override
         public void failed(String reason) {
-            attempt = null;
+            giveUpAttempt();
             failures++;
             nextAddress++;
             disconnected(reason);
@@ -325,7 +365,14 @@ final class PeerLink {
 
     private void disconnected(String reason) {
         accepting = false;
+        Connection forMessages = connection;
+        Connection forEntries = entries;
         connection = null;
+        entries = null;
+        if (forMessages != null && forEntries != null) {
+            forMessages.close(reason);
+            forEntries.close(reason);
+        }
         status = new PeerStats.Connection(Optional.<Instant>empty(), status.connects(), reason);
         discard();
         if (closed) {
@@ -347,8 +394,12 @@ final class PeerLink {
 
     private void drain() {
         Connection current = connection;
-        if (current != null) {
-            write(current);
+        Connection forEntries = entries;
+        if (current != null && forEntries != null) {
+            draining.set(false);
+            write(current, StreamKind.MESSAGES);
+            write(forEntries, StreamKind.ENTRIES);
+            goOn(current, forEntries);
         } else if (attempt == null) {
             discard();
         }
@@ -361,14 +412,13 @@ final class PeerLink {
         }
     }
 
-    private void write(Connection current) {
-        if (!current.isWritable()) {
+    private void write(Connection current, StreamKind stream) {
+        if (!canWrite(current, stream)) {
             return;
         }
-        draining.set(false);
         ByteBuf batch = null;
         for (int i = 0; i < BATCH_MESSAGES && current.isWritable(); i++) {
-            Queued next = queue.poll();
+            Queued next = queue.poll(stream);
             if (next == null) {
                 break;
             }
@@ -394,7 +444,10 @@ final class PeerLink {
             current.write(batch);
         }
         current.flush();
-        goOn(current);
+    }
+
+    private boolean canWrite(Connection current, StreamKind stream) {
+        return !queue.isEmpty(stream) && current.isWritable();
     }
 
     private static boolean isWorthDeflating(Connection current, Queued queued) {
@@ -414,16 +467,16 @@ final class PeerLink {
         return current.allocator().directBuffer(bytes, bytes);
     }
 
-    private void goOn(Connection current) {
+    private void goOn(Connection current, Connection forEntries) {
         if (queue.isEmpty()) {
             if (!told.isEmpty()) {
                 told.clear();
             }
             return;
         }
-        // If the connection is full, writable() continues later. The flag then saves the senders
-        // useless tasks.
-        if (draining.compareAndSet(false, true) && current.isWritable()) {
+        // If the connection is full, writable() continues later.
+        if ((canWrite(current, StreamKind.MESSAGES) || canWrite(forEntries, StreamKind.ENTRIES))
+                && draining.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
     }
@@ -446,7 +499,7 @@ final class PeerLink {
         public void frame(FrameKind kind, long group, ByteBuffer body) throws ProtocolException {
             switch (kind) {
                 case PONG -> {
-                    if (pinged) {
+                    if (pinged && connection == self) {
                         counters.pings.count(System.nanoTime() - pingedNanos);
                     }
                     pinged = false;
@@ -479,15 +532,18 @@ final class PeerLink {
         @Override
         public void writable() {
             drained = true;
-            if (connection == self) {
+            if (connection == self || entries == self) {
                 drain();
             }
         }
 
         @Override
         public void closed(String reason) {
-            if (connection == self) {
+            Attempt second = attempt;
+            if (connection == self || entries == self) {
                 disconnected(reason);
+            } else if (second != null && second.first == self) {
+                second.failed(reason);
             }
         }
     }

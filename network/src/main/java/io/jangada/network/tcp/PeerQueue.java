@@ -7,9 +7,9 @@ import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of messages for a peer. It has two lanes, each with a limit and in order. Messages that
- * keep a leader in office or elect one are urgent: they leave first, and have room when the other
- * lane is full. Any thread adds messages; the peer's event loop takes them.
+ * The queue of messages for a peer. It has three lanes, each with a limit and in order. Messages
+ * that keep a leader in office or elect one are urgent: they leave first, and have room when the
+ * other lanes are full. Appends and proposals have a lane for the stream of entries. Any thread adds messages; the peer's event loop takes them.
  *
  * <p>Urgent messages overtake ordinary ones. This is safe, because the network may reorder messages
  * in any case (Raft thesis 3.1). In detail: 1. A heartbeat never commits more than its peer has
@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * heartbeat confirms the reads that it names; the state of appends does not matter. 3. A vote
  * request or response of a newer term makes the overtaken messages outdated, and their terms then
  * cause their refusal. 4. The leader sends TimeoutNow after the peer has acknowledged the whole
- * log. Entries that were appended since may cost the peer votes, but not safety. Appends, their
- * responses, proposals and reads share the ordinary lane, because the recipient would reject them
- * out of order, and they would be sent again.
+ * log. Entries that were appended since may cost the peer votes, but not safety. All appends share
+ * one lane, even empty ones, because the recipient would reject them out of order.
  */
 final class PeerQueue {
     private static final int CHUNK_MESSAGES = 4;
@@ -33,6 +32,8 @@ final class PeerQueue {
 
     private final MpscChunkedAtomicArrayQueue<Queued> urgent;
     private final MpscChunkedAtomicArrayQueue<Queued> ordinary;
+    private final MpscChunkedAtomicArrayQueue<Queued> entries;
+    /** The size of the messages in {@code ordinary} and {@code entries}. */
     private final AtomicLong ordinaryBytes = new AtomicLong();
     private final long ordinaryBytesMax;
 
@@ -41,6 +42,8 @@ final class PeerQueue {
         this.urgent = new MpscChunkedAtomicArrayQueue<>(CHUNK_MESSAGES,
                 limits.queue().urgentMax());
         this.ordinary = new MpscChunkedAtomicArrayQueue<>(CHUNK_MESSAGES,
+                limits.queue().messagesMax());
+        this.entries = new MpscChunkedAtomicArrayQueue<>(CHUNK_MESSAGES,
                 limits.queue().messagesMax());
         this.ordinaryBytesMax = limits.queue().bytesMax();
     }
@@ -66,6 +69,11 @@ final class PeerQueue {
         };
     }
 
+    /** Whether {@code message} belongs on the stream of entries. It then acknowledges nothing. */
+    static boolean carriesEntries(Message message) {
+        return message instanceof Message.AppendRequest || message instanceof Message.Propose;
+    }
+
     /**
      * Adds {@code queued} to its lane. Returns false if that is full. An empty lane accepts any
      * message.
@@ -77,21 +85,32 @@ final class PeerQueue {
     private boolean offerOrdinary(Queued queued) {
         long before = ordinaryBytes.getAndAdd(queued.bytes());
         if ((before == 0 || before + queued.bytes() <= ordinaryBytesMax)
-                && ordinary.offer(queued)) {
+                && (carriesEntries(queued.message()) ? entries : ordinary).offer(queued)) {
             return true;
         }
         ordinaryBytes.addAndGet(-queued.bytes());
         return false;
     }
 
-    /** Takes the first urgent message, or else the first ordinary one; null if there is none. */
+    /** Takes the first message of the most urgent lane that has one; null if there is none. */
     @Nullable
     Queued poll() {
-        Queued first = urgent.poll();
-        if (first != null) {
-            return first;
+        Queued first = poll(StreamKind.MESSAGES);
+        return first != null ? first : poll(StreamKind.ENTRIES);
+    }
+
+    /** Takes the next message for {@code stream}; null if there is none. */
+    @Nullable
+    Queued poll(StreamKind stream) {
+        if (stream == StreamKind.ENTRIES) {
+            return take(entries);
         }
-        first = ordinary.poll();
+        Queued first = urgent.poll();
+        return first != null ? first : take(ordinary);
+    }
+
+    private @Nullable Queued take(MpscChunkedAtomicArrayQueue<Queued> lane) {
+        Queued first = lane.poll();
         if (first != null) {
             ordinaryBytes.addAndGet(-first.bytes());
         }
@@ -99,15 +118,21 @@ final class PeerQueue {
     }
 
     boolean isEmpty() {
-        return urgent.isEmpty() && ordinary.isEmpty();
+        return isEmpty(StreamKind.MESSAGES) && isEmpty(StreamKind.ENTRIES);
+    }
+
+    boolean isEmpty(StreamKind stream) {
+        return stream == StreamKind.ENTRIES
+                ? entries.isEmpty()
+                : urgent.isEmpty() && ordinary.isEmpty();
     }
 
     /** The number of waiting messages; an estimate while others add some. */
     int messages() {
-        return urgent.size() + ordinary.size();
+        return urgent.size() + ordinary.size() + entries.size();
     }
 
-    /** The number of waiting bytes in the ordinary lane; an estimate while others add some. */
+    /** The number of waiting bytes that are not urgent; an estimate while others add some. */
     long bytes() {
         return ordinaryBytes.get();
     }

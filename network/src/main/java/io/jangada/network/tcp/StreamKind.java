@@ -5,6 +5,8 @@ package io.jangada.network.tcp;
 enum StreamKind {
     /** Messages, until the connection breaks. */
     MESSAGES,
+    /** The appends and proposals that belong to a stream of messages. */
+    ENTRIES,
     /** One snapshot. */
     SNAPSHOT
 }

@@ -17,7 +17,8 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
     /**
      * The limits of the queue for one peer. Further messages are dropped and counted.
      *
-     * @param messagesMax the number of messages that are not urgent; a power of two, at least 8
+     * @param messagesMax the number of appends and proposals, and the number of other messages
+     *     that are not urgent; a power of two, at least 8
      * @param bytesMax the size of these messages; an empty queue accepts a message of any size
      * @param urgentMax the number of urgent messages, each of less than 100 bytes: heartbeats,
      *     vote requests, their responses, and transfers of leadership. They leave first. A power of

@@ -34,8 +34,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network over TCP. Each member connects to each peer, and sends only on its own connection; the
- * peer sends on the other one. Each snapshot has its own connection.
+ * A network over TCP. Each member connects to each peer, and sends only on its own connections:
+ * one for appends and proposals, and one for all other messages. Each snapshot has its own
+ * connection too.
  *
  * <p>Both ends introduce themselves within a time limit. A member refuses a connection from another
  * cluster, for another member, with another protocol version, from a removed member, or from one

@@ -71,7 +71,8 @@ class TcpAdmissionTest {
         sendFromOneToTwo(start(1, true, id -> ADMITTED), two);
 
         assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 1));
-        assertThat(shown).containsExactly(Bytes.utf8("of 1"), Bytes.utf8("of 2"));
+        // Once for each of the link's two connections.
+        assertThat(shown).containsExactly(Bytes.utf8("of 1"), Bytes.utf8("of 2"), Bytes.utf8("of 1"), Bytes.utf8("of 2"));
     }
 
     @Test
@@ -127,7 +128,7 @@ class TcpAdmissionTest {
 
         assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 1));
         assertThat(one.heard().next()).isEqualTo(Samples.numbered(2, 1, 1));
-        assertThat(shown).containsExactly(Bytes.EMPTY, Bytes.EMPTY);
+        assertThat(shown).containsExactly(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
     }
 
     /** Earlier releases accept no other size. */

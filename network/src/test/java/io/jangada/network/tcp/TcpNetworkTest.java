@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
+import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,7 +80,8 @@ class TcpNetworkTest {
                 received.add(two.heard().next());
             }
             assertThat(lane(true, received)).isEqualTo(lane(true, toTwo));
-            assertThat(lane(false, received)).isEqualTo(lane(false, toTwo));
+            assertThat(lane(false, received).stream().collect(partitioningBy(PeerQueue::carriesEntries)))
+                    .isEqualTo(lane(false, toTwo).stream().collect(partitioningBy(PeerQueue::carriesEntries)));
             assertThat(one.heard().next()).isEqualTo(Samples.numbered(2, 1, 1));
         }
     }
