@@ -53,6 +53,9 @@ final class Dialer {
         /** No process listens at {@code address}. The attempt continues with the next address. */
         default void refusedAt(SocketAddress address) {}
 
+        /** A handshake has reached its time limit. The attempt continues with the next address. */
+        default void hung() {}
+
         /** The time limits for each address. */
         Patience patience();
 
@@ -243,7 +246,8 @@ final class Dialer {
                     () -> current.send(FrameKind.HELLO, NO_GROUP, dialing.hello.encoded()));
             int millis = dialing.attempt.patience().handshakeMillis();
             var ignored = dialing.loop.schedule(() -> {
-                if (!dialing.done) {
+                if (!dialing.done && !closed) {
+                    dialing.attempt.hung();
                     current.close("no handshake within " + millis + " ms");
                 }
             }, millis, TimeUnit.MILLISECONDS);

@@ -72,6 +72,8 @@ final class PeerLink {
     private int triedAddresses;
     /** The number of consecutive failed attempts. */
     private int failures;
+    /** The time that the latest ping took; 0 before the first. */
+    private long roundTripNanos;
     /** The address where the peer was reached last; empty before that. */
     private Optional<SocketAddress> reached = Optional.empty();
     /** Whether the listener has heard since the last connection that the peer is gone. */
@@ -335,6 +337,12 @@ final class PeerLink {
             listener.removedBy(id);
         }
 
+        /* The attempt has waited already, so the next one needs no long pause. */
+        @Override
+        public void hung() {
+            backoff.reset();
+        }
+
         /* A running peer may refuse at its other addresses, so only the last working one counts. */
         @Override
         public void refusedAt(SocketAddress place) {
@@ -346,7 +354,10 @@ final class PeerLink {
 
         @Override
         public Patience patience() {
-            return Patience.after(failures, limits.times());
+            return status.connects() == 0 || isGone
+                    ? Patience.after(failures, limits.times())
+                    : Patience.afterBreak(failures, TimeUnit.NANOSECONDS.toMillis(roundTripNanos),
+                            limits.times());
         }
 
         @Override
@@ -500,7 +511,8 @@ final class PeerLink {
             switch (kind) {
                 case PONG -> {
                     if (pinged && connection == self) {
-                        counters.pings.count(System.nanoTime() - pingedNanos);
+                        roundTripNanos = System.nanoTime() - pingedNanos;
+                        counters.pings.count(roundTripNanos);
                     }
                     pinged = false;
                 }

@@ -141,6 +141,31 @@ class DialerTest {
     }
 
     @Test
+    void afterABreakPatienceStartsShortAndGrowsSlowly() {
+        TcpLimits.Times times = TcpLimits.DEFAULTS.times();
+        assertThat(Patience.afterBreak(0, 0, times)).isEqualTo(new Patience(500, 78));
+        assertThat(Patience.afterBreak(4, 0, times)).isEqualTo(new Patience(2_000, 190));
+        assertThat(Patience.afterBreak(0, 100, times)).isEqualTo(new Patience(500, 378));
+        assertThat(Patience.afterBreak(9_999, 0, times)).isEqualTo(Patience.full(times));
+    }
+
+    @Test
+    void aHandshakeThatHangsAfterABreakIsGivenUpSooner() throws Exception {
+        addresses = new String[]{"127.0.0.1"};
+        PeerLink link = open(Members.LIMITS.withTimes(
+                new TcpLimits.Times(60_000, 48_000, 600_000, 20, 1_000, 60_000)));
+        try (RawPeer peer = RawPeer.accept(server)) {
+            peer.welcome(2);
+            assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
+        }
+        // The next connection waits in the server's backlog, without an answer.
+        awaitFailure(link, "no handshake");
+        assertThat(link.stats().connection().lastFailure()).containsPattern("within \\d{3,4} ms")
+                .doesNotContain("6000");
+        link.close().sync();
+    }
+
+    @Test
     void patienceDoublesUpToTheLimits() {
         TcpLimits.Times times = TcpLimits.DEFAULTS.times();
         assertThat(Patience.after(0, times)).isEqualTo(new Patience(500, 625));

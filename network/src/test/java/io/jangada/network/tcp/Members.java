@@ -20,7 +20,7 @@ final class Members implements AutoCloseable {
     static final long CLUSTER = 7;
     /** With times that no test reaches; those that need shorter ones set them. */
     static final TcpLimits LIMITS = TcpLimits.DEFAULTS
-            .withTimes(new TcpLimits.Times(60_000, 60_000, 60_000, 20, 1_000, 60_000));
+            .withTimes(new TcpLimits.Times(60_000, 600_000, 60_000, 20, 1_000, 60_000));
 
     /** A started network and what its listener heard. */
     record Member(TcpNetwork network, RecordingListener heard) {

@@ -72,7 +72,8 @@ class TcpAdmissionTest {
 
         assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 1));
         // Once for each of the link's two connections.
-        assertThat(shown).containsExactly(Bytes.utf8("of 1"), Bytes.utf8("of 2"), Bytes.utf8("of 1"), Bytes.utf8("of 2"));
+        assertThat(shown).containsExactly(Bytes.utf8("of 1"), Bytes.utf8("of 2"),
+                Bytes.utf8("of 1"), Bytes.utf8("of 2"));
     }
 
     @Test

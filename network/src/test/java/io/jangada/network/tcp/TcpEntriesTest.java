@@ -62,7 +62,9 @@ class TcpEntriesTest {
         one.heard().onConnected = peer -> one.network().sendNote(peer, Bytes.utf8("first"));
         one.network().send(1, new Message.HeartbeatResponse(1, 2, 1, 0));
         one.network().send(1, new Message.AppendResponse(1, 2, 1, 1));
-        try (RawPeer messages = welcome(); RawPeer ignored = welcome()) {
+        try (RawPeer messages = welcome(); RawPeer entries = welcome()) {
+            one.network().send(1, append(1_000));
+            assertThat(entries.receiveBytes()).isGreaterThan(1_000);
             assertThat(messages.receive().kind()).isEqualTo(FrameKind.NOTE);
             assertThat(messages.receive().kind()).isEqualTo(FrameKind.MESSAGE);
             assertThat(messages.receive().kind()).isEqualTo(FrameKind.MESSAGE);
@@ -72,9 +74,9 @@ class TcpEntriesTest {
     @Test
     void heartbeatsEndWithTheConnectionForEntries() throws Exception {
         try (RawPeer messages = welcome()) {
-            try (RawPeer ignored = welcome()) {
-                assertThat(RecordingListener.next(one.heard().connected)).isEqualTo(2);
-            }
+            RawPeer entries = welcome();
+            assertThat(RecordingListener.next(one.heard().connected)).isEqualTo(2);
+            entries.close();
             while (one.network().isConnected(2)) {
                 Thread.onSpinWait();
             }

@@ -80,8 +80,10 @@ class TcpNetworkTest {
                 received.add(two.heard().next());
             }
             assertThat(lane(true, received)).isEqualTo(lane(true, toTwo));
-            assertThat(lane(false, received).stream().collect(partitioningBy(PeerQueue::carriesEntries)))
-                    .isEqualTo(lane(false, toTwo).stream().collect(partitioningBy(PeerQueue::carriesEntries)));
+            assertThat(lane(false, received).stream()
+                    .collect(partitioningBy(PeerQueue::carriesEntries)))
+                    .isEqualTo(lane(false, toTwo).stream()
+                            .collect(partitioningBy(PeerQueue::carriesEntries)));
             assertThat(one.heard().next()).isEqualTo(Samples.numbered(2, 1, 1));
         }
     }
@@ -359,7 +361,7 @@ class TcpNetworkTest {
     @Test
     void aPeerThatReadsButNeverAnswersIsGivenUp() throws Exception {
         TcpLimits limits = Members.LIMITS
-                .withTimes(new TcpLimits.Times(60_000, 60_000, 100, 20, 1_000, 60_000));
+                .withTimes(new TcpLimits.Times(60_000, 600_000, 100, 20, 1_000, 60_000));
         try (ServerSocket server = serverSocket()) {
             Member one = members.start(1, limits);
             one.network().addPeer(
@@ -380,7 +382,7 @@ class TcpNetworkTest {
     @Test
     void aPeerThatFallsSilentIsGivenUp() throws Exception {
         TcpLimits limits = Members.LIMITS
-                .withTimes(new TcpLimits.Times(60_000, 60_000, 100, 20, 1_000, 60_000));
+                .withTimes(new TcpLimits.Times(60_000, 600_000, 100, 20, 1_000, 60_000));
         Member one = members.start(1, limits);
         try (RawPeer silent = RawPeer.connect(one.address())
                 .handshake(new Hello(Members.CLUSTER, 2, 1, StreamKind.MESSAGES))) {
