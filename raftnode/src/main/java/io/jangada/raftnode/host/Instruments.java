@@ -6,6 +6,7 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.loops.Interrupts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -52,6 +53,7 @@ public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
         } catch (RuntimeException failed) { // A failure of the metrics must not stop the member.
             LOGGER.log(Level.WARNING, "the host's metrics failed", failed);
         }
+        Interrupts.clear();
         if (isRecorded()) {
             figure.accept(FlightEvents.METRICS);
         }
@@ -82,6 +84,7 @@ public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
         Duration duration = since(begunNanos);
         tell(told -> {
             told.walForced(duration);
+            Interrupts.clear();
             told.walWritten(bytes);
         });
     }

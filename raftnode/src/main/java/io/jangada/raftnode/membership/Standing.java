@@ -5,6 +5,7 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.loops.Interrupts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -180,6 +181,9 @@ public final class Standing {
 
     /** Calls all observers; any thread. */
     public void tell(Consumer<RaftObserver> news) {
-        observers.forEach(news);
+        for (RaftObserver observer : observers) {
+            news.accept(observer);
+            Interrupts.clear();
+        }
     }
 }

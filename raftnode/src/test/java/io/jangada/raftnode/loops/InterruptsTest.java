@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.ThreadEventLoops;
 import io.jangada.raftnode.apply.OneByOne;
+import io.jangada.raftnode.host.Instruments;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -77,5 +79,20 @@ class InterruptsTest {
                     return before;
                 }), loop);
         assertThat(seen.join()).containsExactly(false, false);
+    }
+
+    @Test
+    void metricsLeaveNoFlagOnABackgroundThread() {
+        var instruments = new Instruments(new RaftMetrics() {
+            @Override
+            public void leaderChanged(long group, long leader, long term) {
+                Thread.currentThread().interrupt();
+            }
+        }, loops.clock());
+        var seen = CompletableFuture.supplyAsync(() -> {
+            instruments.observer(1).leaderChanged(1, 1);
+            return isInterrupted();
+        }, loops.background());
+        assertThat(seen.join()).isFalse();
     }
 }
