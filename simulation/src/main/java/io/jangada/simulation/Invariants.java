@@ -60,11 +60,14 @@ final class Invariants implements WatchedMachine.Listener {
     private final Repeats repeats = new Repeats();
     private final MessageChecks messageChecks;
     private final MemoryLimits memory;
+    private final SteadyLeader steadyLeader;
     private long appliedMax;
     private @Nullable Violation broken;
     private BiConsumer<Command, ApplyResult> firsts = (command, result) -> {};
 
-    Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory) {
+    Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory,
+            SteadyLeader steadyLeader) {
+        this.steadyLeader = steadyLeader;
         this.memory = memory;
         this.trace = trace;
         this.messageChecks = messageChecks;
@@ -251,6 +254,7 @@ final class Invariants implements WatchedMachine.Listener {
 
     private void leads(long member, long term) {
         wins(member, term);
+        steadyLeader.leads(term);
         term(terms, member, term);
     }
 
@@ -264,6 +268,7 @@ final class Invariants implements WatchedMachine.Listener {
                 }
             });
             commits.elected(member, term, voted);
+            keep(() -> steadyLeader.elected(member, term));
         }
         if (before != null && before != member) {
             throw broken("election safety",

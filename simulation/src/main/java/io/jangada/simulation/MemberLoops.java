@@ -142,6 +142,8 @@ final class MemberLoops implements EventLoops {
         private int waiting;
         private boolean runs;
         private boolean paused;
+        private boolean busy;
+        private long busyUntilNanos;
 
         private Loop(String name, EventLoop loop) {
             this.name = name;
@@ -170,7 +172,7 @@ final class MemberLoops implements EventLoops {
         /** Runs {@code task} within the caller's task if this loop is idle. */
         @Override
         public void executeInPlace(Runnable task) {
-            if (waiting > 0 || runs || paused || !kept.isEmpty()) {
+            if (waiting > 0 || runs || paused || busy || !kept.isEmpty()) {
                 execute(task);
             } else {
                 loop.executeAndWait(() -> run(task));
@@ -208,6 +210,19 @@ final class MemberLoops implements EventLoops {
             loop.close();
         }
 
+        /** Makes the current task take {@code spanNanos} longer: the next task waits for so long. */
+        void spend(long spanNanos) {
+            long untilNanos = Math.max(busyUntilNanos, worldNanos()) + spanNanos;
+            busyUntilNanos = untilNanos;
+            busy = true;
+            loop.schedule(() -> {
+                if (busyUntilNanos == untilNanos) {
+                    busy = false;
+                    goOn();
+                }
+            }, untilNanos - worldNanos());
+        }
+
         private void run(Runnable task) {
             kept.add(task);
             goOn();
@@ -220,12 +235,12 @@ final class MemberLoops implements EventLoops {
             }
             runs = true;
             try {
-                while (!kept.isEmpty() && !paused && !ended) {
+                while (!kept.isEmpty() && !paused && !busy && !ended) {
                     kept.remove().run();
                 }
             } finally {
                 runs = false;
-                if (!kept.isEmpty() && !paused) {
+                if (!kept.isEmpty() && !paused && !busy) {
                     loop.execute(this::goOn);
                 }
             }

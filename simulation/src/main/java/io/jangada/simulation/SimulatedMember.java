@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 
 /** One process of a member, from its start to its end. */
 final class SimulatedMember {
@@ -59,6 +60,8 @@ final class SimulatedMember {
     private static final int COMPACT_ROWS = 20;
     private static final Duration COMPACT_PAUSE = Duration.ofMillis(10);
     private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(200);
+    private static final Duration COMMAND_QUICK = Duration.ofMillis(1);
+    private static final Duration COMMAND_SLOW = Duration.ofMillis(50);
 
     private final long id;
     private final MemberLoops loops;
@@ -114,7 +117,7 @@ final class SimulatedMember {
                     new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
                     group(scenario, seat.how(), seat.members()),
-                    new WatchedMachine(id, applier, parts.invariants()));
+                    new WatchedMachine(id, applier, parts.invariants(), speed(parts)));
             member = new LocalMember(parts.config(), CLUSTER, id, store, node, serverLoop,
                     loops.clock(),
                     loops.background());
@@ -131,6 +134,22 @@ final class SimulatedMember {
                 network.close();
             }
         }
+    }
+
+    /**
+     * Returns what takes the time for applied commands. In one seed of five, about half of the members
+     * are slow, each with a speed of its own.
+     */
+    private IntConsumer speed(Parts parts) {
+        long seed = parts.scenario().seed();
+        Chance own = Chance.of(seed, "speed of member " + id);
+        if (!Chance.of(seed, "speeds").once(5) || own.once(2)) {
+            return count -> {};
+        }
+        long commandNanos = own.nanos(COMMAND_QUICK, COMMAND_SLOW);
+        parts.trace().tell("member " + id + " takes " + commandNanos / 1_000 + " us for a command");
+        parts.trace().marks().see(Marks.Point.SLOW_STATE_MACHINE);
+        return count -> loops.find("apply").orElseThrow().spend(count * commandNanos);
     }
 
     /** Publishes the member's memory when the server would: after it has caught up, and the log has a version. */

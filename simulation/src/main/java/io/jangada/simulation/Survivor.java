@@ -37,7 +37,8 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
         WholeLog check = new WholeLog(log);
         long uncommittedCount = SimulatedMember.stopped(id, disk.copy())
                 .applyWholeLog(SimulatedMember.GROUP,
-                        new WatchedMachine(id, SimulatedMember.applier(store, founders), check))
+                        new WatchedMachine(id, SimulatedMember.applier(store, founders), check,
+                                count -> {}))
                 .uncommittedCount();
         check.end(id);
         if (uncommittedCount > 0) {

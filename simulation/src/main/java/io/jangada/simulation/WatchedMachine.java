@@ -12,6 +12,7 @@ import io.jangada.server.apply.ApplyResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * Wraps the server's state machine, and reports everything that it applies.
@@ -19,8 +20,10 @@ import java.util.List;
  * @param member the member of the state machine
  * @param machine the server's state machine
  * @param listener gets the reports
+ * @param spend takes the time for a number of commands
  */
-record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener listener)
+record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener listener,
+        IntConsumer spend)
         implements
             StateMachine<ApplyResult> {
 
@@ -60,6 +63,7 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener l
         for (int i = 0; i < results.size(); i++) {
             listener.applied(member, batch.get(i), results.get(i));
         }
+        spend.accept(results.size());
         return results;
     }
 

@@ -10,15 +10,17 @@ import io.jangada.raftnode.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections between members, with the faults of the scenario. As long as a connection lasts,
  * Raft messages may arrive late, out of order or twice. But no message overtakes an earlier note,
  * for example the one that identifies the sender at the start of a connection. When a connection
  * breaks, everything on its way is lost. A cut link silently drops everything; after a while its
- * connection breaks, too.
+ * connection breaks, too. In some seeds, connections have a {@link Bandwidth}.
  */
 final class Wires implements Courier {
     private static final Duration QUICK = Duration.ofNanos(20_000);
@@ -45,6 +47,12 @@ final class Wires implements Courier {
         private long dueNanos;
         private long lastNoteNanos;
         private boolean broken;
+        /** Null if the bandwidth is unlimited. */
+        private final @Nullable Bandwidth bandwidth;
+
+        Connection(@Nullable Bandwidth bandwidth) {
+            this.bandwidth = bandwidth;
+        }
     }
 
     private final EventLoop loop;
@@ -52,6 +60,7 @@ final class Wires implements Courier {
     private final Set<Fault> faults;
     /** Whether messages that leave together mostly arrive together, as in a stream. */
     private final boolean inPieces;
+    private final Optional<Bandwidth.Limits> limits;
     private final Invariants invariants;
     private final Trace trace;
     private final Clock clock;
@@ -72,6 +81,8 @@ final class Wires implements Courier {
         chance = Chance.of(scenario.seed(), "wires");
         faults = scenario.faults();
         inPieces = scenario.count(Size.CROWD) > 1;
+        limits = Bandwidth.Limits.of(scenario.seed());
+        limits.ifPresent(narrow -> trace.tell("links have " + narrow));
         this.invariants = invariants;
         this.trace = trace;
     }
@@ -212,10 +223,21 @@ final class Wires implements Courier {
         if (late) {
             trace.marks().see(kind, Marks.Fate.LATE);
         }
-        Connection connection = connections.computeIfAbsent(link, ignored -> new Connection());
-        boolean byItself = late || !inPieces || chance.once(ONE_BY_ITSELF);
+        Connection connection = connections.computeIfAbsent(link,
+                ignored -> new Connection(limits.map(Bandwidth::new).orElse(null)));
+        Bandwidth bandwidth = healed ? null : connection.bandwidth;
+        long waitNanos = 0;
+        if (bandwidth != null && Bandwidth.limits(kind)) {
+            if (!bandwidth.offer(parcel.message().orElseThrow(), clock.nanos())) {
+                trace.marks().see(Marks.Point.BUFFER_FULL);
+                lose.run();
+                return;
+            }
+            waitNanos = bandwidth.waitNanos(clock.nanos());
+        }
+        boolean byItself = late || bandwidth != null || !inPieces || chance.once(ONE_BY_ITSELF);
         if (byItself || !connection.last.takes(clock.nanos())) {
-            begin(link, connection, late);
+            begin(link, connection, late, waitNanos);
         }
         if (parcel.message().isEmpty()) {
             connection.lastNoteNanos = connection.dueNanos;
@@ -241,10 +263,10 @@ final class Wires implements Courier {
         }
     }
 
-    /** Begins a new piece for what is sent from now on. */
-    private void begin(Link link, Connection connection, boolean late) {
+    /** Begins a new piece for what is sent from now on. It leaves after {@code waitNanos}. */
+    private void begin(Link link, Connection connection, boolean late, long waitNanos) {
         long now = clock.nanos();
-        long span = chance.nanos(QUICK, late ? Duration.ofSeconds(2) : SLOW);
+        long span = waitNanos + chance.nanos(QUICK, late ? Duration.ofSeconds(2) : SLOW);
         if (!healed && (link.to == crawlsTo || link.from == crawlsFrom)) {
             span += crawl.toNanos();
         }

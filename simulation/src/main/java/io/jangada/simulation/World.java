@@ -78,7 +78,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         this.oldMembers = List.copyOf(oldMembers);
         memory = new MemoryLimits(scenario);
         invariants = new Invariants(trace, new MessageChecks(scenario, loops.clock(), this),
-                memory);
+                memory, new SteadyLeader(scenario, loops.clock()));
         unknowns = new Unknowns(trace.marks());
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");

@@ -191,6 +191,14 @@ class SimulationTest {
                 .contains("too large to propose", "too large when applied");
     }
 
+    /** Drifting clocks are the only fault, so each seed checks that its first leader stays. */
+    @Tag("thorough")
+    @Test
+    void narrowLinksAndSlowStateMachinesDeposeNoLeader() {
+        assertThat(marks(EnumSet.of(Fault.DRIFT), 30)).contains("buffer full",
+                "slow state machine");
+    }
+
     /** Runs the first seeds with three voters and {@code faults}, and returns the rare points that they reach. */
     private static Set<String> marks(Set<Fault> faults, int seeds) {
         Set<String> seen = new TreeSet<>();
