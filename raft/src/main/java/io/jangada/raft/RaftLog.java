@@ -247,7 +247,12 @@ final class RaftLog {
 
     boolean hasNextCommitted(boolean allowUnstable) {
         return !applyingPaused && unstable.snapshot().isEmpty()
-                && applying < appliable(allowUnstable);
+                && applying < appliable(allowUnstable) && maybeLoad(applying + 1);
+    }
+
+    /** Whether a read from {@code index} on needs no disk. Otherwise the storage begins to load the entry. */
+    boolean maybeLoad(long index) {
+        return index >= unstable.offset() || index < firstIndex() || storage.maybeLoad(index);
     }
 
     private long appliable(boolean allowUnstable) {
@@ -258,17 +263,26 @@ final class RaftLog {
      * Whether an entry in (applied, committed] is a change of membership. Reads the log in pages.
      */
     boolean hasUnappliedConfChange() {
-        long from = applied + 1;
+        long from = nextConfChange(applied + 1);
         while (from <= committed) {
+            if (!maybeLoad(from)) {
+                return true;
+            }
             List<Entry> page = entriesForScan(from);
             for (int i = 0; i < page.size(); i++) {
                 if (page.get(i).type() != EntryType.NORMAL) {
                     return true;
                 }
             }
-            from += page.size();
+            from = nextConfChange(from + page.size());
         }
         return false;
+    }
+
+    private long nextConfChange(long from) {
+        return from >= unstable.offset()
+                ? from
+                : Math.min(storage.nextConfChange(from), unstable.offset());
     }
 
     private List<Entry> entriesForScan(long from) {

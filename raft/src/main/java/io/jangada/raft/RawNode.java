@@ -235,6 +235,13 @@ public final class RawNode {
         raft.step(new LocalEvent.SnapshotReport(peer, delivered));
     }
 
+    /** Reports that the storage has {@linkplain io.jangada.raft.storage.Storage#maybeLoad loaded} entries. The core then sends or applies them. */
+    public void entriesLoaded() {
+        if (raft.roleName() == RoleName.LEADER) {
+            raft.replicator().broadcastAll();
+        }
+    }
+
     /** Asks the leader, which may be this member, to transfer leadership to {@code target}. */
     public TransferOutcome transferLeader(long target) {
         return raft.transferRequests().begin(target);

@@ -24,6 +24,12 @@ final class Replicator {
         SEND, SKIP
     }
 
+    /**
+     * A larger probe goes without its entries. The leader repeats a probe at each answer to a heartbeat, and those answers overtake it. So
+     * copies of a large probe would pile up on a slow link. etcd sends the entries anyway.
+     */
+    private static final long PROBE_BYTES_MAX = 64 << 10;
+
     private final Raft raft;
 
     Replicator(Raft raft) {
@@ -63,6 +69,10 @@ final class Replicator {
         if (entries.isEmpty() && empty == Empty.SKIP) {
             return false;
         }
+        if (progress.state() == ProgressState.PROBE && payloadBytes(entries) > PROBE_BYTES_MAX) {
+            entries = List.of();
+            progress.setFlowPaused(true);
+        }
         long committed = raft.log().committed();
         raft.outbox().send(new Message.AppendRequest(raft.id(), peer, raft.term(),
                 new EntryId(previousTerm, previousIndex), entries, committed));
@@ -72,13 +82,13 @@ final class Replicator {
     }
 
     /**
-     * Returns no entries if the window is full. The leader still sends an empty append, so that a
-     * peer that has lost messages can continue.
+     * Returns no entries if the window is full, or the storage must load them. The leader still
+     * sends an empty append, so that a peer that has lost messages can continue.
      */
     private List<Entry> nextEntries(Progress progress) throws CompactedException {
         boolean windowFull = progress.state() == ProgressState.REPLICATE
                 && progress.inflights().isFull();
-        return windowFull
+        return windowFull || !raft.log().maybeLoad(progress.next())
                 ? List.of()
                 : raft.log().entries(progress.next(), raft.config().maxMessageBytes());
     }
@@ -137,6 +147,15 @@ final class Replicator {
         raft.outbox().send(new Message.Heartbeat(raft.id(), peer, raft.term(), commit,
                 raft.readPosition()));
         progress.sentCommit(commit);
+    }
+
+    /** Sends appends to every peer while there are entries and its window has room. */
+    void broadcastAll() {
+        for (long peer : raft.tracker().ids()) {
+            if (peer != raft.id()) {
+                sendAll(peer);
+            }
+        }
     }
 
     /** Sends appends to {@code peer} while there are entries and its window has room. */

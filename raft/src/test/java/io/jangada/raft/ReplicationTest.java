@@ -37,6 +37,22 @@ final class ReplicationTest {
     }
 
     @Test
+    void aLargeProbeGoesWithoutItsEntriesUntilThePeerAcceptsIt() {
+        TestNode leader = TestNode.of(1, 1, 2).leader();
+        leader.propose("x".repeat(100_000));
+        for (int i = 0; i < 3; i++) {
+            leader.raft.step(new Message.HeartbeatResponse(2, 1, 1, 0));
+            assertThat(leader.messages(Message.AppendRequest.class)).singleElement()
+                    .satisfies(probe -> assertThat(probe.entries()).isEmpty());
+        }
+
+        leader.raft.step(new Message.AppendResponse(2, 1, 1, 0));
+
+        assertThat(leader.messages(Message.AppendRequest.class)).singleElement()
+                .satisfies(append -> assertThat(append.entries()).hasSize(2));
+    }
+
+    @Test
     @DisplayName("D6 what one leader commits survives the next")
     void d6EntriesSurviveElections() {
         TestNetwork network = TestNetwork.of(3);

@@ -211,6 +211,11 @@ public final class Node {
         step(new LocalEvent.SnapshotReport(peer, delivered));
     }
 
+    /** Reports that the storage has loaded entries: see {@link RawNode#entriesLoaded}. */
+    public void entriesLoaded() {
+        submit(Request.certain(RawNode::entriesLoaded, ignored -> {}));
+    }
+
     private boolean wakeIfNeeded(Mailbox.Put put) {
         if (put == Mailbox.Put.WAKE) {
             loop.execute(run);

@@ -26,11 +26,29 @@ public interface Storage {
 
     /**
      * The entries in [from, to), as long as the sum of their {@link Entry#encodedBytes()} is at
-     * most {@code bytesMax}, but at least one.
+     * most {@code bytesMax}, but at least one. They may end earlier, at an entry that is not loaded.
      *
      * @throws CompactedException if {@code from} is before {@link #firstIndex()}
      */
     List<Entry> entries(long from, long to, long bytesMax) throws CompactedException;
+
+    /**
+     * Whether {@link #entries} can begin at {@code index} now. A storage that has this entry only on its disk begins to read it, and
+     * returns false. The core goes on without the entry, until the application calls {@link io.jangada.raft.RawNode#entriesLoaded}.
+     *
+     * @param index of an entry that this storage has
+     */
+    default boolean maybeLoad(long index) {
+        return true;
+    }
+
+    /**
+     * The first index from {@code from} on whose entry may be a change of membership; beyond {@link #lastIndex()} if there is none. A
+     * storage that loads entries should know this exactly: a member does not campaign while it may have such a change to apply.
+     */
+    default long nextConfChange(long from) {
+        return from;
+    }
 
     /**
      * The term of the entry at {@code index}. This also works for the index before the first entry:
