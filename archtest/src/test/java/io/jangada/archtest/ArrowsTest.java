@@ -72,7 +72,8 @@ class ArrowsTest {
     /** From the ground up. None of them knows the classes that wire them. */
     @Test
     void partsOfRaftnodeUseOnlyThoseBelow() {
-        List<String> parts = List.of("loops", "trace", "entries", "membership", "host", "snapshots",
+        List<String> parts = List.of("loops", "trace", "entries", "membership", "host", "storage",
+                "snapshots",
                 "group",
                 "leadership",
                 "recovery", "gossip", "apply", "log", "reads", "sessions", "messages", "internal");

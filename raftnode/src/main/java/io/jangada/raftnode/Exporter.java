@@ -7,10 +7,10 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.CompactedException;
-import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.internal.LogTail;
+import io.jangada.raftnode.storage.GroupStorage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,9 @@ record Exporter(GroupParts parts, RaftNode<?> node, StateMachine<?> machine) {
                 .thenRun(() -> done.completeExceptionally(refusal("the group has stopped")));
         parts.nodeLoop().execute(() -> {
             RaftStatus status = node.status();
-            // The log is ahead of the state while the state machine restores a snapshot.
-            long applied = Math.max(status.applied(), parts.storage().firstIndex() - 1);
+            // The log is ahead of the state while the state machine restores a snapshot. The export
+            // also waits until the state has the entries that have left memory.
+            long applied = Math.max(status.applied(), parts.storage().firstIndexInMemory() - 1);
             List<Entry> entries = entriesFrom(applied);
             CompletableFuture<?> unusedEnd = node
                     .read(Consistency.atLeast(applied), machine::snapshot)
@@ -55,7 +56,7 @@ record Exporter(GroupParts parts, RaftNode<?> node, StateMachine<?> machine) {
      * its term counts when survivors are compared.
      */
     private List<Entry> entriesFrom(long applied) {
-        MemoryStorage storage = parts.storage();
+        GroupStorage storage = parts.storage();
         List<Entry> entries = new ArrayList<>();
         if (applied <= storage.lastIndex()) {
             try {

@@ -27,7 +27,8 @@ import java.util.Set;
  * @param snapshotCount the number of applied entries between two snapshots of the local state;
  *     a large log causes one earlier (see {@link GroupLimits})
  * @param catchUpEntries the number of entries to keep behind a snapshot, for followers that lag
- *     a little
+ *     a little. From the default on, a leader also keeps on its disk what other followers need: see
+ *     {@link RaftHostBuilder#logDiskBytesMax}
  * @param proposalTimeout the time after which an open proposal or read gets an answer
  * @param preVote whether a member asks the others before it raises its term to campaign (Raft
  *     thesis 9.6)

@@ -13,9 +13,9 @@ package io.jangada.raftnode;
  * @param applyBatchCountMax the number of entries in a batch for the state machine
  * @param applyBatchBytesMax the size of a batch for the state machine; a single entry may
  *     exceed it
- * @param logBytesMax the size of the applied log entries in memory. Beyond it, the member makes
- *     a snapshot early, and then keeps at most half of this size. Followers that lag further get
- *     the snapshot. If the groups of a host together would take more than an eighth of the heap,
+ * @param logBytesMax the size of the committed log entries in memory; older ones stay only on the
+ *     disk. After applying so much, the member makes a snapshot early, and then keeps at most half
+ *     of this size. If the groups of a host together would take more than an eighth of the heap,
  *     each gets less, but at least 1 MiB
  * @param appendBytesMax the size of the entries in one message to a follower; a single entry
  *     may exceed it (etcd: maxSizePerMsg); at most 64 MiB

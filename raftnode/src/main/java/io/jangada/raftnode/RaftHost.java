@@ -23,6 +23,7 @@ import io.jangada.raftnode.gossip.RemovalNote;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
+import io.jangada.raftnode.host.LogReads;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
@@ -35,8 +36,9 @@ import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.Wal;
 import io.jangada.wal.WalIdentity;
-import io.jangada.wal.WalRecovery;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -94,7 +96,8 @@ public final class RaftHost implements AutoCloseable {
     private final Questions questions;
     private final boolean logIsLost;
     private final int recordBytesMax;
-    private final Map<Long, WalRecovery.Group> found = new ConcurrentHashMap<>();
+    /** The groups of which the log has records, and that were not started since. */
+    private final Set<Long> found = ConcurrentHashMap.newKeySet();
     /** The groups that were started, successfully or not, and not discarded since. */
     private final Set<Long> begun = ConcurrentHashMap.newKeySet();
     /** The groups that were discarded, and not started since. */
@@ -118,7 +121,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private RaftHost(RaftHostBuilder from, HostNetwork transport, EventLoop nodeLoop,
-            EventLoop walLoop, WalRecovery recovery, SnapshotStore snapshots, SlotFile record)
+            EventLoop walLoop, Wal wal, SnapshotStore snapshots, SlotFile record)
             throws IOException {
         this.transport = transport;
         unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
@@ -129,26 +132,28 @@ public final class RaftHost implements AutoCloseable {
                 from.random().nextLong(), walLoop, nodeLoop, this::fail);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
                 from.tracing());
+        FileWork fileWork = new FileWork(from.loops().background());
         parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
                 from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
-                from.disk(), new WalWriter(recovery.wal(), walLoop, instruments), snapshots,
+                from.disk(), new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax()),
+                new LogReads(fileWork), snapshots,
                 transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
-                from.loops(), new FileWork(from.loops().background()), instruments, from.random(),
+                from.loops(), fileWork, instruments, from.random(),
                 member,
                 new SlabPool(SLAB_BYTES_MAX), this::logBytesMax);
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
                 member.saved().run().nonce());
         recordBytesMax = from.wal().recordBytesMax();
-        logIsLost = recovery.isNew() && member.saved().run().number() > 1;
+        logIsLost = wal.isNew() && member.saved().run().number() > 1;
         introductions = new Introductions(parts, member, from.version(), this::fail);
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
     static RaftHost open(RaftHostBuilder from) throws IOException {
         WalIdentity identity = new WalIdentity(from.clusterId(), from.memberId());
-        WalRecovery recovery = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
+        Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
                 from.loops().background()).open(from.damagedLog(), peersDirectory(from));
         HostNetwork transport = null;
         SlotFile record = null;
@@ -166,12 +171,12 @@ public final class RaftHost implements AutoCloseable {
                     cause -> made.get().fail(cause));
             EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
             loops = List.of(walLoop, nodeLoop);
-            RaftHost host = new RaftHost(from, transport, nodeLoop, walLoop, recovery, snapshots,
+            RaftHost host = new RaftHost(from, transport, nodeLoop, walLoop, wal, snapshots,
                     record);
             loops = host.loops();
             made.set(host);
-            for (WalRecovery.Group group : recovery.groups()) {
-                host.found.put(group.group(), group);
+            for (StoredGroup group : wal.groups()) {
+                host.found.add(group.group());
                 if (group.lastIndex() > 0) { // Else it was discarded, or has never heard of its members.
                     host.parts.peers().expect(group.group());
                 }
@@ -183,7 +188,7 @@ public final class RaftHost implements AutoCloseable {
         } finally {
             if (!opened) {
                 loops.forEach(EventLoop::close);
-                closeAndLog("log", recovery.wal());
+                closeAndLog("log", wal);
                 if (record != null) {
                     closeAndLog("member's record", record);
                 }
@@ -202,7 +207,7 @@ public final class RaftHost implements AutoCloseable {
      * Starts a group: recovers it from the disk, or begins or joins it. Blocks while it reads the disk.
      *
      * <p>You can start each group once, and again after {@link #discard}. To restart a group that has stopped or failed to start, open
-     * a new host: a host reads the log only when it opens.
+     * a new host.
      *
      * @throws IOException if the disk fails, or its files do not fit together
      * @throws IllegalArgumentException if the group has been started, even if that failed, or does not have this member, or a
@@ -229,8 +234,8 @@ public final class RaftHost implements AutoCloseable {
                 network().addPeer(new PeerAddress(member.id(), member.addresses()));
             }
         }
+        found.remove(config.group());
         RaftNode<R> node = RaftNode.start(config, machine, parts,
-                Optional.ofNullable(found.remove(config.group())),
                 (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
                 introductions);
         groups.put(config.group(), node);
@@ -268,7 +273,7 @@ public final class RaftHost implements AutoCloseable {
         checkOpen();
         ConfigChecks.check(config, parts, recordBytesMax);
         long group = config.group();
-        if (found.containsKey(group) || !begun.add(group)) {
+        if (found.contains(group) || !begun.add(group)) {
             throw new IllegalArgumentException("group " + group + " has begun on this host: call"
                     + " start to continue it, or use an empty directory");
         }
@@ -276,7 +281,7 @@ public final class RaftHost implements AutoCloseable {
             SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
             HardState hardState = new HardState(first.id().term(), 0, first.index());
             writeNow(group, false, first, hardState);
-            found.put(group, new WalRecovery.Group(group, hardState, first, List.of()));
+            found.add(group);
         } finally {
             begun.remove(group);
         }
@@ -284,8 +289,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Frees the log entries and snapshots of a stopped group. Call it after this member was removed from the group: all groups share one
-     * log, and the host keeps each segment while any group needs it. The member's term and vote stay. Blocks until the change is durable.
+     * Frees the log entries and snapshots of a stopped group. Call it after this member was removed from the group: until then, the
+     * host keeps them, and rewrites the entries from time to time. The member's term and vote stay. Blocks until the change is durable.
      *
      * <p>You can start the group here again, with {@link GroupStart#JOIN} and an empty state machine. The other members then repair this
      * one, if it is still a member or is added again.
@@ -305,9 +310,9 @@ public final class RaftHost implements AutoCloseable {
         groups.remove(group);
         introductions.discarded(group);
         parts.peers().discarded(group);
-        HardState promised = onWalLoop(group, () -> parts.writer().discard(group));
+        onWalLoop(group, () -> parts.writer().discard(group));
         parts.snapshots().deleteBefore(group, Long.MAX_VALUE);
-        found.put(group, new WalRecovery.Group(group, promised, SnapshotMark.NONE, List.of()));
+        found.add(group);
         discarded.add(group);
         begun.remove(group);
     }
@@ -327,7 +332,7 @@ public final class RaftHost implements AutoCloseable {
             parts.losses().add(config.group());
         }
         boolean isGone = parts.losses().has(config.group())
-                && (isDiscarded || !found.containsKey(config.group()));
+                && (isDiscarded || !found.contains(config.group()));
         if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
             walLoop.executeAndWait(() -> {}); // Behind which the loss is durable.
             throw new IOException("member " + Long.toHexString(parts.memberId())

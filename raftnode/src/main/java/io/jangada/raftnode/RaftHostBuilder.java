@@ -33,6 +33,7 @@ public final class RaftHostBuilder {
     private long snapshotBytesPerSecondMax;
     private Disk disk = new FileDisk();
     private WalConfig wal = WalConfig.DEFAULT;
+    private long logDiskBytesMax = 1L << 30;
     private int version = 1;
     private @Nullable DamagedLog damagedLog;
     private RaftMetrics metrics = RaftMetrics.NONE;
@@ -125,6 +126,21 @@ public final class RaftHostBuilder {
     /** Default: {@link WalConfig#DEFAULT}. */
     public RaftHostBuilder wal(WalConfig value) {
         wal = Objects.requireNonNull(value, "wal");
+        return this;
+    }
+
+    /**
+     * The size of the log's closed segments up to which the groups keep entries for members that lag, and for their own state machines. The
+     * segment in use and up to two spare ones come on top. Above it, the members that lag most get a snapshot, and a member whose own state
+     * machine lags counts as one with a full disk. Default: 1 GiB.
+     *
+     * @throws IllegalArgumentException if it is negative
+     */
+    public RaftHostBuilder logDiskBytesMax(long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("logDiskBytesMax is " + value + ", below 0");
+        }
+        logDiskBytesMax = value;
         return this;
     }
 
@@ -253,6 +269,10 @@ public final class RaftHostBuilder {
 
     WalConfig wal() {
         return wal;
+    }
+
+    long logDiskBytesMax() {
+        return logDiskBytesMax;
     }
 
     int version() {

@@ -53,7 +53,6 @@ import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.SessionClock;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.trace.Timeline;
-import io.jangada.wal.WalRecovery;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -194,12 +193,13 @@ public final class RaftNode<R> {
      * @param introductions has the information that peers have sent about themselves
      */
     static <R> RaftNode<R> start(GroupConfig config, StateMachine<R> machine, HostParts host,
-            Optional<WalRecovery.Group> found, GroupRecovery.LogWriter marks,
+            GroupRecovery.LogWriter marks,
             Introductions introductions) throws IOException {
         GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
         Snapshots snapshots = new Snapshots(config, host, peers, machine.isPersistent());
         GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
-                marks).recover(found, snapshots);
+                marks).recover(snapshots);
+        recovered.storage().use(host.slabs());
         RaftNode<R> started = new RaftNode<>(config, host, machine, recovered, snapshots,
                 peers, introductions);
         LOGGER.log(Level.INFO, "group started group={0} member={1} applied={2} last={3}",
@@ -429,6 +429,7 @@ public final class RaftNode<R> {
         reads.tick(now);
         transfers.tick(now, leader);
         handOver.look();
+        log.tick(now);
         fullDisks.look();
         slowDisk.look();
         // This call notices a suspension of the machine before somebody can set the wall clock.

@@ -56,6 +56,8 @@ final class Cluster {
     final Map<Long, Integer> versions = new TreeMap<>();
     /** Whether members remember the steps of requests from their next start on. */
     boolean tracing;
+    /** Changes the hosts from their next start on. */
+    UnaryOperator<RaftHostBuilder> hostOptions = builder -> builder;
     private final SplittableRandom random = new SplittableRandom(42);
     private final EventLoop wires = loops.loop("wires", thrown -> {
         throw new AssertionError(thrown);
@@ -98,7 +100,7 @@ final class Cluster {
         MemoryDisk disk = disks.computeIfAbsent(id, ignored -> new MemoryDisk());
         stalls.watch(id, disk);
         peers.put(id, new KnownPeers(hub.join(id, wires)));
-        return RaftHost.builder(7, id, Path.of("/member"))
+        return hostOptions.apply(RaftHost.builder(7, id, Path.of("/member")))
                 .disk(disk)
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
                 .network(peers(id))
@@ -166,6 +168,11 @@ final class Cluster {
 
     RaftNode<Integer> node(long id) {
         return running(id).node();
+    }
+
+    /** The size of the member's log in memory. */
+    long logBytes(long id) {
+        return node(id).votingGroup().parts().storage().bytes();
     }
 
     Journal journal(long id) {

@@ -22,6 +22,7 @@ final class Journal implements StateMachine<Integer> {
     private boolean keepsState;
     /** What happens while the next snapshot is written. */
     private Runnable meanwhile = () -> {};
+    private Runnable beforeBatch = () -> {};
     private Step recovering = () -> {};
 
     /** What may fail as a disk does. */
@@ -56,6 +57,11 @@ final class Journal implements StateMachine<Integer> {
         meanwhile = happens;
     }
 
+    /** The next batch takes as long as {@code happens}. */
+    void whenNextApplied(Runnable happens) {
+        beforeBatch = happens;
+    }
+
     /** Does {@code happens} when it is asked what it holds. */
     void whenRecovering(Step happens) {
         recovering = happens;
@@ -79,6 +85,9 @@ final class Journal implements StateMachine<Integer> {
 
     @Override
     public synchronized List<Integer> apply(List<Command> batch) {
+        Runnable happens = beforeBatch;
+        beforeBatch = () -> {};
+        happens.run();
         batches++;
         List<Integer> results = new ArrayList<>();
         for (Command command : batch.subList(0, Math.min(batch.size(), commandsMax))) {

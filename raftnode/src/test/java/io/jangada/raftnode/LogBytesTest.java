@@ -43,7 +43,7 @@ final class LogBytesTest {
 
     /** That may take long, and nobody else may wait for it. */
     @Test
-    void whileASnapshotIsWrittenForAMemberTheLogIsCutToo() throws Exception {
+    void whileASnapshotIsWrittenForAMemberEntriesLeaveMemory() throws Exception {
         Cluster cluster = new Cluster(3,
                 group -> group.limits(limits()).snapshotCount(20).catchUpEntries(5));
         for (long id = 1; id <= 3; id++) {
@@ -60,8 +60,7 @@ final class LogBytesTest {
         journal.whenNextWritten(() -> {
             for (int i = 0; i < 300; i++) {
                 cluster.propose(leader, LARGE);
-                RaftStatus status = cluster.node(leader).status();
-                kept.add((status.applied() - status.firstIndex() + 1) * LARGE.length());
+                kept.add(cluster.logBytes(leader));
             }
         });
         Cluster.Running back = cluster.start(away, GroupStart.NEW);

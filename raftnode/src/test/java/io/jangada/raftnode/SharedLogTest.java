@@ -47,8 +47,7 @@ final class SharedLogTest {
                 .withMessageContaining("runs");
         cluster.result(quiet.node().stop());
         write(200);
-        assertThat(segments()).as("kept for the group that has stopped")
-                .isGreaterThan(SEGMENTS_MAX);
+        assertThat(segments()).as("beside a stopped group").isLessThan(SEGMENTS_MAX);
 
         host.discard(2);
         write(20);
@@ -82,6 +81,42 @@ final class SharedLogTest {
         }
         cluster.loops.runFor(Duration.ofSeconds(5));
         assertThat(segments(follower)).isLessThan(SEGMENTS_MAX);
+    }
+
+    @Test
+    void groupsThatWereOnlyElectedOrNeverStartedKeepNothingButTheirEntries() throws IOException {
+        for (long group = 3; group <= 40; group++) {
+            RaftNode<Integer> node = cluster.startGroup(1, group, GroupStart.NEW).node();
+            cluster.await(() -> node.status().isLeader(), "a leader");
+            cluster.result(node.propose(Journal.line("of " + group)));
+        }
+        cluster.stop(1);
+        cluster.start(1, GroupStart.NEW);
+        cluster.startGroup(1, 2, GroupStart.NEW);
+        cluster.awaitLeader();
+
+        write(300);
+
+        assertThat(segments()).isLessThan(SEGMENTS_MAX);
+        Journal late = cluster.startGroup(1, 40, GroupStart.NEW).journal();
+        cluster.await(() -> late.lines().equals(List.of("of 40")), "the rewritten entries");
+        cluster.crash(1);
+        cluster.start(1, GroupStart.NEW);
+        Journal back = cluster.startGroup(1, 3, GroupStart.NEW).journal();
+        cluster.await(() -> back.lines().equals(List.of("of 3")), "the same after a crash");
+    }
+
+    @Test
+    void aFailedGroupDoesNotKeepTheLog() throws IOException {
+        quiet.journal().whenNextApplied(() -> {
+            throw new IllegalStateException("a bug of the state machine");
+        });
+        cluster.result(quiet.node().propose(Journal.line("fatal")));
+        assertThat(quiet.node().status().stopped()).isTrue();
+
+        write(300);
+
+        assertThat(segments()).isLessThan(SEGMENTS_MAX);
     }
 
     private void write(int lines) {

@@ -4,6 +4,7 @@ package io.jangada.wal;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Invariant;
 import java.nio.ByteBuffer;
 
 /**
@@ -11,6 +12,9 @@ import java.nio.ByteBuffer;
  * depend on the batch's position in the file. For one thread; reused.
  */
 final class BatchBuffer {
+    /** The size of the body of a hard state. */
+    static final int HARD_STATE_BYTES = 2 * Long.BYTES;
+
     private static final int BYTES_FIRST = 1 << 16;
     private static final int BYTES_KEPT = 1 << 22;
     private static final int NOT_WRITTEN_YET = 1;
@@ -57,7 +61,7 @@ final class BatchBuffer {
      */
     void hardState(long group, HardState state, long lastIndex, RecordFormat format) {
         int at = begin(RecordFormat.HARD_STATE, group, state.commit(), state.term(),
-                2 * Long.BYTES);
+                HARD_STATE_BYTES);
         buffer.putLong(state.vote()).putLong(lastIndex);
         end(at, format);
     }
@@ -129,6 +133,16 @@ final class BatchBuffer {
             buffer.putLong(format.blank().word());
         }
         return buffer.flip();
+    }
+
+    /** Gives the records of the sealed batch to {@code content}. The batch is at {@code offset} in {@code segment}. */
+    void replay(LogContent content, Segment segment, long offset) {
+        int at = 0;
+        while (at < sealedEnd - RecordFormat.HEADER_BYTES) {
+            Invariant.check(content.replay(buffer, at, segment, offset + at),
+                    "the log has written an invalid record", offset, at);
+            at += (int) recordBytes(buffer.getInt(at + RecordFormat.BODY_BYTES_AT));
+        }
     }
 
     void clear() {

@@ -10,9 +10,6 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +22,7 @@ final class LogReader implements Closeable {
 
     private final Disk disk;
     private final Path directory;
-    private final List<Wal.ClosedSegment> closedSegments = new ArrayList<>();
-    private Map<Long, Long> activeIndexMax = Map.of();
-    private List<WalRecovery.Group> groups = List.of();
+    private final LogContent content;
     private Wal.@Nullable ActiveSegment active;
     private long nextSequence;
     private long nextBatch;
@@ -40,6 +35,7 @@ final class LogReader implements Closeable {
     private LogReader(Disk disk, Path directory) {
         this.disk = disk;
         this.directory = directory;
+        content = new LogContent(disk);
     }
 
     static LogReader read(Disk disk, Path directory, WalConfig config, WalIdentity identity)
@@ -62,17 +58,8 @@ final class LogReader implements Closeable {
         return active == null;
     }
 
-    List<WalRecovery.Group> groups() {
-        return groups;
-    }
-
-    List<Wal.ClosedSegment> closedSegments() {
-        return closedSegments;
-    }
-
-    /** The largest index of each group in the active segment. */
-    Map<Long, Long> activeIndexMax() {
-        return activeIndexMax;
+    LogContent content() {
+        return content;
     }
 
     Wal.ActiveSegment active() {
@@ -200,7 +187,6 @@ final class LogReader implements Closeable {
     private void readSegments(SegmentRange range, WalConfig config, WalIdentity identity)
             throws IOException {
         nextSequence = range.last() + 1;
-        BatchReplay replay = new BatchReplay();
         for (long sequence = range.first(); sequence <= range.last()
                 && active == null; sequence++) {
             Path path = path(sequence);
@@ -208,8 +194,8 @@ final class LogReader implements Closeable {
             boolean kept = false;
             try {
                 SegmentHeader header = SegmentHeader.read(file, path, identity, sequence);
-                var scan = new SegmentScan(new SegmentReader(file, path, header.blank()),
-                        header, config.recordBytesMax(), replay);
+                Segment segment = new Segment(path, header);
+                var scan = new SegmentScan(file, segment, config.recordBytesMax(), content);
                 if (sequence < range.last()) {
                     SegmentHeader next = header(sequence + 1, identity);
                     scan.readClosed(next);
@@ -217,10 +203,10 @@ final class LogReader implements Closeable {
                             && wentOnInOldFormat(scan, next, config);
                 }
                 if (sequence == range.last() || hasUnusedSegment) {
-                    readLast(scan, file, path, header);
+                    readLast(scan, file, segment);
                     kept = true;
                 } else {
-                    closedSegments.add(new Wal.ClosedSegment(path, replay.takeIndexMax()));
+                    content.endSegment(segment);
                 }
             } finally {
                 if (!kept) {
@@ -229,8 +215,9 @@ final class LogReader implements Closeable {
             }
         }
         if (active != null) {
-            activeIndexMax = replay.takeIndexMax();
-            groups = replay.finish(active.path(), active.end(), path(range.first() - 1));
+            for (StoredGroup group : content.groups()) {
+                group.check(active.path(), active.end(), path(range.first() - 1));
+            }
         }
     }
 
@@ -252,8 +239,8 @@ final class LogReader implements Closeable {
         Path path = path(next.sequence());
         if (next.sequence() + 1 == nextSequence) {
             try (DiskFile file = open(path)) {
-                var scan = new SegmentScan(new SegmentReader(file, path, next.blank()), next,
-                        config.recordBytesMax(), new BatchReplay());
+                var scan = new SegmentScan(file, new Segment(path, next), config.recordBytesMax(),
+                        new LogContent(disk));
                 scan.readLast();
                 if (scan.lastFilledBatch() <= next.firstBatch()) {
                     return true;
@@ -266,17 +253,17 @@ final class LogReader implements Closeable {
         return false;
     }
 
-    private void readLast(SegmentScan scan, DiskFile file, Path path, SegmentHeader header)
-            throws IOException {
+    private void readLast(SegmentScan scan, DiskFile file, Segment segment) throws IOException {
+        SegmentHeader header = segment.header();
         cutBytes = scan.readLast();
         if (scan.nextBatch() == header.firstBatch()) {
-            throw new WalCorruptException(path, SegmentHeader.BYTES,
+            throw new WalCorruptException(segment.path(), SegmentHeader.BYTES,
                     "the first batch of the segment is missing");
         }
         lastBatchStart = scan.lastBatchStart();
         nextBatch = scan.nextBatch();
         lastBatchIsEmpty = scan.lastIsEmpty();
-        active = new Wal.ActiveSegment(header, path, file, header.format(), scan.end());
+        active = new Wal.ActiveSegment(segment, file, header.format(), scan.end());
     }
 
     private SegmentHeader header(long sequence, WalIdentity identity) throws IOException {

@@ -11,8 +11,6 @@ import java.nio.file.Path;
  * size is checked first. For one thread.
  */
 final class SegmentReader {
-    private static final int WINDOW_BYTES = 1 << 20;
-
     private final DiskFile file;
     private final Path path;
     private final Blank blank;
@@ -20,12 +18,12 @@ final class SegmentReader {
     private ByteBuffer window;
     private long windowStart;
 
-    SegmentReader(DiskFile file, Path path, Blank blank) throws IOException {
+    SegmentReader(DiskFile file, Path path, Blank blank, int windowBytes) throws IOException {
         this.file = file;
         this.path = path;
         this.blank = blank;
         this.bytes = file.bytes() / RecordFormat.ALIGNMENT * RecordFormat.ALIGNMENT;
-        this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, bytes)).limit(0);
+        this.window = ByteBuffer.allocate((int) Math.min(windowBytes, bytes)).limit(0);
     }
 
     Path path() {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,22 +31,27 @@ import java.nio.file.Path;
  * room for it.
  */
 final class SegmentScan {
+    private static final int WINDOW_BYTES = 1 << 20;
+
+    private final Segment segment;
     private final SegmentReader reader;
     private final RecordFormat format;
     private final int recordBytesMax;
-    private final BatchReplay replay;
+    private final LogContent content;
     private long lastBatchStart = SegmentHeader.BYTES;
     private long at;
     private long nextBatch;
     private boolean lastIsEmpty;
     private long lastFilledBatch;
 
-    SegmentScan(SegmentReader reader, SegmentHeader header, int recordBytesMax,
-            BatchReplay replay) {
-        this.reader = reader;
+    SegmentScan(DiskFile file, Segment segment, int recordBytesMax, LogContent content)
+            throws IOException {
+        SegmentHeader header = segment.header();
+        this.segment = segment;
+        this.reader = new SegmentReader(file, segment.path(), header.blank(), WINDOW_BYTES);
         this.format = header.format();
         this.recordBytesMax = recordBytesMax;
-        this.replay = replay;
+        this.content = content;
         this.at = SegmentHeader.BYTES;
         this.nextBatch = header.firstBatch();
     }
@@ -144,7 +150,7 @@ final class SegmentScan {
             if (type == RecordFormat.COMMIT) {
                 checkCommit(window, i, position, start, records);
                 replay(start, position);
-                replay.endBatch();
+                content.endBatch();
                 lastBatchStart = start;
                 at = bodyAt;
                 lastFilledBatch = isEmpty ? lastFilledBatch : nextBatch;
@@ -212,9 +218,7 @@ final class SegmentScan {
             int i = reader.load(position, RecordFormat.HEADER_BYTES);
             int bodyBytes = reader.window().getInt(i + RecordFormat.BODY_BYTES_AT);
             i = reader.load(position, (int) BatchBuffer.recordBytes(bodyBytes));
-            boolean isPadding = reader.window()
-                    .get(i + RecordFormat.TYPE_AT) == RecordFormat.PADDING;
-            if (!isPadding && !replay.record(reader.window(), i)) {
+            if (!content.replay(reader.window(), i, segment, position)) {
                 throw corrupt(position, "the record's body is invalid");
             }
             position += BatchBuffer.recordBytes(bodyBytes);

@@ -9,15 +9,15 @@ import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each segment begins with the hard state and mark of every group. So earlier segments are only
  * needed for their entries, and {@link #purge} deletes them once the marks cover all of these.
+ * If a few entries keep many segments, the next segment begins with a {@linkplain Rewrite copy} of them.
  *
  * <p>After a failed write or force, the log accepts nothing more. It is unknown whether the last
  * batch is durable, so the member never acknowledges it, and never forces it again. The member
@@ -39,25 +40,24 @@ import org.jspecify.annotations.Nullable;
  * writes the whole batch again.
  */
 public final class Wal implements Closeable {
-    private static final String DAMAGED_SUFFIX = ".damaged";
+    private static final Logger LOGGER = System.getLogger(Wal.class.getName());
     /** The size of the first segment. A new member waits until it is allocated. */
     private static final long FIRST_SEGMENT_BYTES = 8L << 20;
     private static final int SEGMENTS_PER_GROUP = 4;
-    private static final int HARD_STATE_BYTES = 2 * Long.BYTES;
     /** The size of a reset with its mark and hard state, for up to some thousand members. */
     private static final int RESET_BYTES = 64 << 10;
 
     private final Disk disk;
     private final Path directory;
     private final WalConfig config;
-    private final WalIdentity identity;
     private final DirectoryLock lock;
     private final SegmentPreparer preparer;
-    private final TreeMap<Long, GroupTail> groups = new TreeMap<>();
-    private final ArrayDeque<ClosedSegment> closedSegments = new ArrayDeque<>();
+    private final LogContent content;
+    private final boolean isNew;
+    private final long cutBytes;
+    private final Map<Long, GroupTail> tails = new HashMap<>();
     private final BatchBuffer buffer = new BatchBuffer();
-    private final List<GroupTail> touched = new ArrayList<>();
-    private @Nullable GroupTail lastGroup;
+    private @Nullable GroupTail lastTail;
     private ActiveSegment active;
     private long nextBatch;
     private boolean lastBatchIsEmpty;
@@ -72,38 +72,40 @@ public final class Wal implements Closeable {
     private @Nullable IOException failure;
     private boolean closed;
 
-    /** A finished segment, which is only kept for its entries. */
-    record ClosedSegment(Path path, Map<Long, Long> indexMax) {}
-
     /** The segment in use; {@code end} is the position of the next batch. */
-    record ActiveSegment(SegmentHeader header, Path path, DiskFile file, RecordFormat format,
-            long end) {
+    record ActiveSegment(Segment segment, DiskFile file, RecordFormat format, long end) {
+
         ActiveSegment endingAt(long newEnd) {
-            return new ActiveSegment(header, path, file, format, newEnd);
+            return new ActiveSegment(segment, file, format, newEnd);
+        }
+
+        SegmentHeader header() {
+            return segment.header();
+        }
+
+        Path path() {
+            return segment.path();
         }
 
         long fileBytes() {
-            return header.fileBytes();
+            return header().fileBytes();
         }
     }
 
-    Wal(Disk disk, Path directory, WalConfig config, WalIdentity identity, DirectoryLock lock,
-            SegmentPreparer preparer, LogReader found) {
+    private Wal(Disk disk, WalConfig config, DirectoryLock lock, SegmentPreparer preparer,
+            LogReader found, boolean isNew) {
         this.disk = disk;
-        this.directory = directory;
+        this.directory = preparer.directory();
         this.config = config;
-        this.identity = identity;
         this.lock = lock;
         this.preparer = preparer;
         this.active = found.active();
         this.nextBatch = found.nextBatch();
         this.lastBatchIsEmpty = found.lastBatchIsEmpty();
         this.mustRoll = found.hasUnusedSegment();
-        this.closedSegments.addAll(found.closedSegments());
-        for (WalRecovery.Group group : found.groups()) {
-            long indexMax = found.activeIndexMax().getOrDefault(group.group(), 0L);
-            groups.put(group.group(), new GroupTail(group, indexMax));
-        }
+        this.content = found.content();
+        this.cutBytes = found.cutBytes();
+        this.isNew = isNew;
     }
 
     /** Like the other {@code open}, but the calling thread allocates the segments. */
@@ -128,6 +130,23 @@ public final class Wal implements Closeable {
     public static WalRecovery open(Disk disk, Path directory, WalConfig config,
             WalIdentity identity,
             Executor background) throws IOException {
+        Wal wal = openLazily(disk, directory, config, identity, background);
+        try {
+            return new WalRecovery(wal, readAll(wal.groups()), wal.cutBytes, wal.isNew);
+        } catch (IOException failed) {
+            wal.failure = failed;
+            wal.close();
+            throw failed;
+        }
+    }
+
+    /**
+     * Like {@link #open}, but leaves the entries on the disk. So the log may be larger than the heap. {@link #groups} has what it found.
+     *
+     * @throws IOException as {@link #open} does
+     */
+    public static Wal openLazily(Disk disk, Path directory, WalConfig config, WalIdentity identity,
+            Executor background) throws IOException {
         disk.createDirectories(directory);
         DirectoryLock lock = disk.lock(directory);
         boolean opened = false;
@@ -141,18 +160,18 @@ public final class Wal implements Closeable {
                     var header = new SegmentHeader(SegmentHeader.VERSION, identity,
                             found.nextSequence(), 0, 1,
                             Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES));
-                    found.begin(newSegment(disk, preparer, preparer.take(header.fileBytes()),
-                            header, new BatchBuffer()));
+                    try (var first = new SegmentDraft(disk, preparer, header)) {
+                        first.write(new BatchBuffer());
+                        found.begin(first.name());
+                    }
                 } else {
                     found.cut();
                 }
-                Wal wal = new Wal(disk, directory, config, identity, lock, preparer, found);
+                Wal wal = new Wal(disk, config, lock, preparer, found, isNew);
                 wal.leaveOldFormat();
-                WalRecovery recovery = new WalRecovery(wal, found.groups(), found.cutBytes(),
-                        isNew);
                 found.keepActiveOpen();
                 opened = true;
-                return recovery;
+                return wal;
             }
         } finally {
             if (!opened) {
@@ -178,8 +197,28 @@ public final class Wal implements Closeable {
     public static List<WalRecovery.Group> read(Disk disk, Path directory, WalConfig config,
             WalIdentity identity) throws IOException {
         try (LogReader found = LogReader.read(disk, directory, config, identity)) {
-            return found.groups();
+            return readAll(found.content().groups());
         }
+    }
+
+    /**
+     * Like {@link #read}, but for one group, whose entries stay on the disk.
+     *
+     * @throws IOException as {@link #open} does
+     */
+    public static StoredGroup readLazily(Disk disk, Path directory, WalConfig config,
+            WalIdentity identity, long group) throws IOException {
+        try (LogReader found = LogReader.read(disk, directory, config, identity)) {
+            return found.content().group(group);
+        }
+    }
+
+    private static List<WalRecovery.Group> readAll(List<StoredGroup> groups) throws IOException {
+        List<WalRecovery.Group> all = new ArrayList<>();
+        for (StoredGroup group : groups) {
+            all.add(group.readAll());
+        }
+        return all;
     }
 
     /**
@@ -191,44 +230,27 @@ public final class Wal implements Closeable {
      *     directory
      */
     public static int setAside(Disk disk, Path directory) throws IOException {
-        DirectoryLock lock = disk.lock(directory);
-        try {
-            List<String> names = disk.list(directory);
-            String first = SegmentHeader.fileName(SegmentRange.said(names).first());
-            for (String name : names) {
-                if (name.endsWith(SegmentHeader.SUFFIX + DAMAGED_SUFFIX)
-                        && name.compareTo(first) < 0) {
-                    disk.delete(directory.resolve(name));
-                }
-            }
-            int count = 0;
-            for (long sequence : SegmentHeader.sequences(names)) {
-                count += isSetAside(disk, directory.resolve(SegmentHeader.fileName(sequence)))
-                        ? 1
-                        : 0;
-            }
-            disk.syncDirectory(directory);
-            SegmentRange.beginAfter(disk, directory, SegmentRange.of(names).last());
-            return count;
-        } finally {
-            lock.close();
-        }
+        return DamagedSegments.setAside(disk, directory);
     }
 
-    /**
-     * If the inode is damaged, the file keeps its name. This does no harm, because the segments of
-     * the next log have other names.
-     */
-    private static boolean isSetAside(Disk disk, Path segment) throws IOException {
-        try {
-            disk.rename(segment, segment.resolveSibling(segment.getFileName() + DAMAGED_SUFFIX));
-            return true;
-        } catch (IOException failed) {
-            if (LogReader.isThere(disk, segment)) {
-                throw failed;
-            }
-            return false;
-        }
+    /** Whether this log was begun when it was opened. */
+    public boolean isNew() {
+        return isNew;
+    }
+
+    /** The groups of this log, in ascending order. Any thread. */
+    public List<StoredGroup> groups() {
+        return content.groups();
+    }
+
+    /** What this log durably has of {@code group}, now and after later forces. Any thread. */
+    public StoredGroup group(long group) {
+        return content.group(group);
+    }
+
+    /** The size of the segments before the one in use. */
+    public long closedBytes() {
+        return content.closedBytes();
     }
 
     /** The size of all batches that were written since the log was opened. */
@@ -253,7 +275,7 @@ public final class Wal implements Closeable {
      */
     public void append(long group, HardState hardState, List<Entry> entries) throws WalException {
         checkAlive();
-        GroupTail tail = group(group);
+        GroupTail tail = tail(group);
         check(tail, hardState, entries);
         if (hardState.isEmpty() && entries.isEmpty()) {
             return;
@@ -263,15 +285,12 @@ public final class Wal implements Closeable {
             int to = endOfPart(entries, from);
             for (int i = from; i < to; i++) {
                 Entry entry = entries.get(i);
-                touch(tail);
                 buffer.entry(group, entry, active.format());
                 tail.appended(entry.index());
             }
             if (!hardState.isEmpty()) {
-                touch(tail);
-                HardState reached = upTo(tail.nextLastIndex(), hardState);
-                buffer.hardState(group, reached, tail.nextLastIndex(), active.format());
-                tail.hardStateAppended(reached);
+                HardState reached = upTo(tail.lastIndex(), hardState);
+                buffer.hardState(group, reached, tail.lastIndex(), active.format());
             }
             from = to;
         } while (from < entries.size());
@@ -282,7 +301,7 @@ public final class Wal implements Closeable {
      * room for them and a hard state.
      */
     private int endOfPart(List<Entry> entries, int from) throws WalException {
-        long bytes = BatchBuffer.recordBytes(HARD_STATE_BYTES);
+        long bytes = BatchBuffer.recordBytes(BatchBuffer.HARD_STATE_BYTES);
         int to = from;
         while (to < entries.size()) {
             long more = BatchBuffer.recordBytes(entries.get(to).data().size());
@@ -315,10 +334,9 @@ public final class Wal implements Closeable {
         checkAlive();
         int bodyBytes = ConfStateCodec.bytes(mark.confState());
         checkRecordBytes(bodyBytes);
-        GroupTail tail = group(group);
+        GroupTail tail = tail(group);
         tail.checkMark(mark);
         reserve(BatchBuffer.recordBytes(bodyBytes));
-        touch(tail);
         tail.marked(mark);
         buffer.mark(group, mark, active.format());
     }
@@ -334,9 +352,8 @@ public final class Wal implements Closeable {
      */
     public void reset(long group) throws WalException {
         checkAlive();
-        GroupTail tail = group(group);
+        GroupTail tail = tail(group);
         reserve(RESET_BYTES);
-        touch(tail);
         tail.reset();
         buffer.reset(group, active.format());
     }
@@ -361,13 +378,20 @@ public final class Wal implements Closeable {
 
     /**
      * The groups that prevent the deletion of the oldest segment. Empty while there are at most
-     * {@value #SEGMENTS_PER_GROUP} segments for each group. A rarely used group can prevent the
-     * deletion of everything that the others have written.
+     * {@value #SEGMENTS_PER_GROUP} segments for each group.
+     *
+     * @deprecated the log now rewrites the entries of such groups; to limit its size, use {@link #oldestHolders}
      */
+    @Deprecated
     public Set<Long> holders() {
-        return closedSegments.size() <= SEGMENTS_PER_GROUP * groups.size()
+        return content.closedSegments().size() <= SEGMENTS_PER_GROUP * groups().size()
                 ? Set.of()
-                : holders(closedSegments.getFirst());
+                : oldestHolders().keySet();
+    }
+
+    /** The groups that prevent the deletion of the oldest closed segment, each with the index that its mark must reach. */
+    public Map<Long, Long> oldestHolders() {
+        return content.oldestHolders();
     }
 
     /**
@@ -386,17 +410,10 @@ public final class Wal implements Closeable {
         }
         waitsForRoom = true;
         if (!buffer.isSealed() && !fitsActiveSegment()) {
-            roll();
+            roll(Rewrite.choose(content, config.segmentBytes()));
         }
         writeBatch();
         waitsForRoom = false;
-        for (int i = 0; i < touched.size(); i++) {
-            GroupTail tail = touched.get(i);
-            if (tail.forced()) {
-                closedSegments.forEach(segment -> segment.indexMax().remove(tail.group()));
-            }
-        }
-        touched.clear();
         // This begins early, because a busy log may fill a segment faster than the next one can be
         // prepared. But a rarely used log should have only one segment.
         if (active.end() > active.fileBytes() / 16) {
@@ -422,9 +439,7 @@ public final class Wal implements Closeable {
     public void purge() throws WalException {
         checkAlive();
         try {
-            while (!closedSegments.isEmpty() && holders(closedSegments.getFirst()).isEmpty()) {
-                preparer.remove(closedSegments.removeFirst().path());
-            }
+            content.takeUnneeded().forEach(segment -> preparer.remove(segment.path()));
             preparer.checkRemoved();
         } catch (IOException e) {
             throw failed("deleting old segments in " + directory, e);
@@ -478,7 +493,7 @@ public final class Wal implements Closeable {
     }
 
     private void check(GroupTail tail, HardState hardState, List<Entry> entries) {
-        long lastIndexThen = tail.nextLastIndex();
+        long lastIndexThen = tail.lastIndex();
         if (!entries.isEmpty()) {
             tail.checkEntries(entries);
             lastIndexThen = entries.getLast().index();
@@ -508,12 +523,6 @@ public final class Wal implements Closeable {
         }
     }
 
-    private void touch(GroupTail tail) {
-        if (tail.touch()) {
-            touched.add(tail);
-        }
-    }
-
     /*
      * If there was no room, this writes the same bytes again, all of them, and then forces them. So
      * each sector has either its old or its new content, whatever an earlier attempt has written,
@@ -531,6 +540,7 @@ public final class Wal implements Closeable {
         } catch (IOException e) {
             throw failed("writing to " + active.path() + " at byte " + active.end(), e);
         }
+        buffer.replay(content, active.segment(), active.end());
         active = active.endingAt(end);
         writtenBytes += bytes;
         nextBatch++;
@@ -542,93 +552,67 @@ public final class Wal implements Closeable {
     private void leaveOldFormat() throws WalException {
         if (active.header().version() < SegmentHeader.VERSION) {
             try {
-                roll();
+                roll(Rewrite.NONE);
             } catch (WalFullException ignored) {
                 // The next force tries again, if the old segment cannot take its batch.
             }
         }
     }
 
-    private void roll() throws WalException {
-        BatchBuffer checkpoint = new BatchBuffer();
-        for (GroupTail tail : groups.values()) {
-            if (tail.hasForced()) {
-                checkpoint.mark(tail.group(), tail.mark(), active.format());
-                checkpoint.hardState(tail.group(), tail.hardState(), tail.lastIndex(),
-                        active.format());
-            }
-        }
-        long needed = (long) SegmentHeader.BYTES + checkpoint.sealedBytes() + buffer.sealedBytes();
-        var header = new SegmentHeader(SegmentHeader.VERSION, identity,
-                active.header().sequence() + 1, active.end(), nextBatch,
-                Math.max(needed, config.segmentBytes()));
-        ActiveSegment next;
+    private void roll(Rewrite rewrite) throws WalException {
         try {
-            DiskFile blank = preparer.take(header.fileBytes());
-            mustRoll = true;
-            next = newSegment(disk, preparer, blank, header, checkpoint);
-            active.file().close();
+            try {
+                beginSegment(rewrite);
+            } catch (DiskFullException | WalCorruptException notCopied) {
+                if (rewrite.groups().isEmpty()) {
+                    throw notCopied;
+                }
+                LOGGER.log(Level.WARNING,
+                        "old entries not rewritten, the log keeps their segments: "
+                                + notCopied.getMessage());
+                beginSegment(Rewrite.NONE);
+            }
         } catch (DiskFullException e) {
             throw new WalFullException("no room for the next segment in " + directory, e);
         } catch (IOException e) {
             throw failed("beginning a segment in " + directory, e);
         }
-        Map<Long, Long> indexMax = new TreeMap<>();
-        for (GroupTail tail : groups.values()) {
-            indexMax.put(tail.group(), tail.endSegment());
-        }
-        closedSegments.addLast(new ClosedSegment(active.path(), indexMax));
-        active = next;
-        mustRoll = false;
-        nextBatch++;
     }
 
-    /**
-     * Makes the blank {@code file} a segment with a durable header and first batch, and then gives
-     * it its name. This replaces the segment of an earlier attempt. The log only uses the segment
-     * after the directory's range file includes it. So the next start would notice if the segment
-     * were lost.
-     */
-    private static ActiveSegment newSegment(Disk disk, SegmentPreparer preparer, DiskFile file,
-            SegmentHeader header, BatchBuffer first) throws IOException {
-        Path path = preparer.directory().resolve(SegmentHeader.fileName(header.sequence()));
-        RecordFormat format = header.format();
-        boolean named = false;
-        try {
-            ByteBuffer batch = first.seal(format, SegmentHeader.BYTES, header.firstBatch());
-            long end = (long) SegmentHeader.BYTES + batch.remaining();
-            file.write(header.encode(), 0);
-            file.write(batch, SegmentHeader.BYTES);
-            file.force();
-            disk.rename(preparer.path(), path);
-            disk.syncDirectory(preparer.directory());
-            SegmentRange.endAt(disk, preparer.directory(), header.sequence());
-            named = true;
-            return new ActiveSegment(header, path, file, format, end);
-        } finally {
-            if (!named) {
-                file.close();
+    private void beginSegment(Rewrite rewrite) throws IOException {
+        BatchBuffer checkpoint = new BatchBuffer();
+        for (StoredGroup group : groups()) {
+            if (!group.isEmpty()) {
+                checkpoint.mark(group.group(), group.mark(), active.format());
+                checkpoint.hardState(group.group(), group.hardState(), group.lastIndex(),
+                        active.format());
             }
+        }
+        long needed = SegmentHeader.BYTES + rewrite.bytes() + checkpoint.sealedBytes()
+                + buffer.sealedBytes();
+        var header = new SegmentHeader(SegmentHeader.VERSION, active.header().identity(),
+                active.header().sequence() + 1, active.end(), nextBatch,
+                Math.max(needed, config.segmentBytes()));
+        try (var draft = new SegmentDraft(disk, preparer, header)) {
+            mustRoll = true;
+            LogContent copies = new LogContent(disk);
+            draft.write(checkpoint);
+            rewrite.writeTo(draft, copies);
+            ActiveSegment next = draft.name();
+            active.file().close();
+            content.endSegment(active.segment());
+            content.rewritten(copies);
+            active = next;
+            nextBatch = draft.nextBatch();
+            mustRoll = false;
         }
     }
 
-    /** The groups that need entries of {@code segment}. */
-    private Set<Long> holders(ClosedSegment segment) {
-        Set<Long> holders = new TreeSet<>();
-        segment.indexMax().forEach((group, index) -> {
-            if (index > group(group).mark().index()) {
-                holders.add(group);
-            }
-        });
-        return holders;
-    }
-
-    private GroupTail group(long group) {
-        GroupTail last = lastGroup;
+    private GroupTail tail(long group) {
+        GroupTail last = lastTail;
         if (last == null || last.group() != group) {
-            last = groups.computeIfAbsent(group, id -> new GroupTail(
-                    new WalRecovery.Group(id, HardState.EMPTY, SnapshotMark.NONE, List.of()), 0));
-            lastGroup = last;
+            last = tails.computeIfAbsent(group, id -> new GroupTail(group(id)));
+            lastTail = last;
         }
         return last;
     }

@@ -5,6 +5,7 @@ import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.AppliedState;
@@ -38,6 +39,8 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
         PendingProposals<MembershipResult> changes) implements EntryApplier.Listener<R> {
 
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
+    /** About the memory that an entry takes beyond its encoded size. */
+    private static final long ENTRY_BYTES = 16;
 
     @Override
     public void applied(Bytes sealed, Command command, R result) {
@@ -89,9 +92,13 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     public void done(List<StorageApply> applies, long index) {
         applies.forEach(apply -> parts.host().applyLoop().dealtWith(apply.entries().size()));
         parts.nodeLoop().execute(() -> {
-            applies.forEach(apply -> node.step(apply.done()));
+            long bytes = 0;
+            for (StorageApply apply : applies) {
+                node.step(apply.done());
+                bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
+            }
             parts.storage().pack(index);
-            parts.snapshots().applied(index, parts.storage().bytes() > parts.logBytesMax());
+            parts.snapshots().applied(index, bytes);
         });
     }
 

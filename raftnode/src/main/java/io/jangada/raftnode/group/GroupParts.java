@@ -7,12 +7,12 @@ import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Timeline;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * @param applyLoop the host's apply loop; drops tasks after the group has stopped
  * @param failed stops the group for good; any thread
  */
-public record GroupParts(GroupConfig config, HostParts host, MemoryStorage storage,
+public record GroupParts(GroupConfig config, HostParts host, GroupStorage storage,
         Snapshots snapshots,
         GroupPeers peers, Standing standing, Timeline timeline, Executor nodeLoop,
         Executor applyLoop,
@@ -41,6 +41,16 @@ public record GroupParts(GroupConfig config, HostParts host, MemoryStorage stora
 
     /** The entry before the first one in the log of a new group. */
     public static final EntryId BOOTSTRAP = new EntryId(1, 1);
+
+    /**
+     * The entries on their way to a follower. They may come from the disk, so the log's limit does not bound them. With one more command,
+     * they still fit into the network's queue.
+     */
+    private static final long INFLIGHT_BYTES_MAX = Math.min(32L << 20,
+            Runtime.getRuntime().maxMemory() / 8);
+    /** The entries that wait for a follower's disk. */
+    private static final long UNSTABLE_BYTES_MAX = Math.min(256L << 20,
+            Runtime.getRuntime().maxMemory() / 4);
 
     public long memberId() {
         return host.memberId();
@@ -64,7 +74,7 @@ public record GroupParts(GroupConfig config, HostParts host, MemoryStorage stora
         return new EntryId(hardState.term(), Math.min(hardState.commit(), storage.lastIndex()));
     }
 
-    /** The greatest size of the applied log entries in memory; any thread. */
+    /** The greatest size of the committed log entries in memory; any thread. */
     public long logBytesMax() {
         return Math.min(config.limits().logBytesMax(), host.logBytesMax().getAsLong());
     }
@@ -82,6 +92,8 @@ public record GroupParts(GroupConfig config, HostParts host, MemoryStorage stora
                 .asyncStorageWrites(true)
                 .preVote(config.preVote())
                 .maxMessageBytes(config.limits().appendBytesMax())
+                .maxInflightBytes(Math.max(INFLIGHT_BYTES_MAX, config.limits().appendBytesMax()))
+                .maxUnstableBytes(UNSTABLE_BYTES_MAX)
                 .readOnly(config.readOnly())
                 .leasePromiseNanos(leasePromiseNanos())
                 .tracer(timeline.tracer(tracer))

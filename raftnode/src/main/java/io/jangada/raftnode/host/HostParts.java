@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param applyLoop the loop that owns the state machines
  * @param disk has all files
  * @param writer writes the log
+ * @param logReads reads old entries; for the node loop
  * @param snapshots the snapshot files
  * @param network the network to the peers
  * @param peers the members of each group
@@ -34,7 +35,7 @@ import java.util.random.RandomGenerator;
  *     any thread
  */
 public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, EventLoop applyLoop,
-        Disk disk, WalWriter writer,
+        Disk disk, WalWriter writer, LogReads logReads,
         SnapshotStore snapshots, Network network, HostPeers peers, EventLoops loops,
         FileWork fileWork, Instruments instruments, RandomGenerator random, Losses losses,
         SlabPool slabs,

@@ -23,11 +23,8 @@ public interface WalClient {
      */
     void diskFull(boolean full);
 
-    /**
-     * The log cannot delete other groups' old segments, because they still have old entries of this
-     * group.
-     */
-    void holdsLog();
+    /** The log is above its limit, and its oldest segment has entries of this group up to {@code index}. */
+    void holdsLog(long index);
 
     /** The log has failed and writes nothing more. */
     void failed(Exception failure);

@@ -7,7 +7,6 @@ import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalCorruptException;
 import io.jangada.wal.WalIdentity;
-import io.jangada.wal.WalRecovery;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -15,7 +14,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
-/** Opens the log of a host, with the arguments of {@link Wal#open}. For the thread that opens the host. */
+/** Opens the log of a host, with the arguments of {@link Wal#openLazily}. For the thread that opens the host. */
 public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity identity,
         Executor background) {
 
@@ -27,7 +26,7 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
      * @param peersDirectory has the address files, which tell whether this member is the only voter of a group
      * @throws WalCorruptException if the log is damaged and stays in place
      */
-    public WalRecovery open(DamagedLog ifDamaged, Path peersDirectory) throws IOException {
+    public Wal open(DamagedLog ifDamaged, Path peersDirectory) throws IOException {
         try {
             return openOnce();
         } catch (WalCorruptException maybe) {
@@ -47,7 +46,7 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
         }
     }
 
-    private WalRecovery openOnce() throws IOException {
-        return Wal.open(disk, directory, config, identity, background);
+    private Wal openOnce() throws IOException {
+        return Wal.openLazily(disk, directory, config, identity, background);
     }
 }

@@ -5,6 +5,7 @@ import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalException;
 import io.jangada.wal.WalFullException;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +52,7 @@ public final class WalWriter {
     private final Wal wal;
     private final EventLoop loop;
     private final Instruments instruments;
+    private final long closedBytesMax;
     private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
@@ -61,6 +62,8 @@ public final class WalWriter {
     private boolean forceNeeded;
     /** The number of written bytes that the metrics have already received. */
     private long toldBytes;
+    /** The size of the closed segments after the last purge. */
+    private long closedBytes;
     /** Whether the log can write nothing. */
     private boolean full;
     /** Whether there is no room for another segment. */
@@ -73,8 +76,11 @@ public final class WalWriter {
     private volatile boolean forcing;
     private volatile long forceBegunNanos;
     private volatile long forces;
+    private volatile boolean isOverLimit;
 
-    public WalWriter(Wal wal, EventLoop loop, Instruments instruments) {
+    /** @param closedBytesMax the size of the closed segments above which groups must give up old entries */
+    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
+        this.closedBytesMax = closedBytesMax;
         this.wal = wal;
         this.loop = loop;
         this.instruments = instruments;
@@ -83,6 +89,16 @@ public final class WalWriter {
     /** The duration of the current force so far; 0 if there is none. Any thread. */
     public long forcingNanos() {
         return forcing ? Math.max(0, instruments.begin() - forceBegunNanos) : 0;
+    }
+
+    /** What the log durably has of {@code group}. Any thread. */
+    public StoredGroup stored(long group) {
+        return wal.group(group);
+    }
+
+    /** Whether the closed segments are larger than their limit. Any thread. */
+    public boolean isOverLimit() {
+        return isOverLimit;
     }
 
     /** The number of forces. */
@@ -280,32 +296,39 @@ public final class WalWriter {
     }
 
     private void tell() throws WalException {
+        boolean hasMark = false;
         for (Job job : buffered) {
             switch (job) {
                 case AppendJob(WalClient client, StorageAppend append) ->
                     written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
-                case MarkJob(WalClient client, SnapshotMark ignored) -> {
-                    wal.purge();
-                    tellHolders(client);
-                }
+                case MarkJob ignored -> hasMark = true;
                 case CommitJob ignored -> {
                 }
             }
         }
         buffered.clear();
+        if (hasMark || wal.closedBytes() != closedBytes) {
+            purge();
+        }
         written.forEach(WalClient::written);
         written.clear();
     }
 
-    /**
-     * Notifies the groups that hold old segments. If the group that has just written a mark is one
-     * of them, no group needs a notification: this one is already making progress.
-     */
-    private void tellHolders(WalClient marking) {
-        Set<Long> holders = wal.holders();
-        if (!holders.isEmpty() && !holders.contains(marking.group())) {
-            clients.keySet().stream().filter(client -> holders.contains(client.group()))
-                    .forEach(WalClient::holdsLog);
+    /** Deletes the segments that no group needs. If too many remain, tells the groups that hold the oldest one. */
+    private void purge() throws WalException {
+        boolean hasGrown = wal.closedBytes() != closedBytes;
+        wal.purge();
+        boolean isNews = hasGrown || wal.closedBytes() != closedBytes;
+        closedBytes = wal.closedBytes();
+        isOverLimit = closedBytes > closedBytesMax;
+        if (isOverLimit && isNews) {
+            Map<Long, Long> holders = wal.oldestHolders();
+            for (WalClient client : clients.keySet()) {
+                Long index = holders.get(client.group());
+                if (index != null) {
+                    client.holdsLog(index);
+                }
+            }
         }
     }
 

@@ -12,7 +12,7 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Invariant;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.CompactedException;
-import io.jangada.raft.storage.MemoryStorage;
+import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.GroupConfig;
@@ -52,8 +52,8 @@ public record LogTail(AppliedState base, List<Entry> entries) {
                 : entries.stream().filter(entry -> entry.index() > base.index()).toList());
     }
 
-    /** The entries of {@code storage} after {@code index}, which is at least the index before its first one. */
-    public static List<Entry> entriesAfter(MemoryStorage storage, long index) {
+    /** The entries of {@code storage} after {@code index}, which must all be in memory. */
+    public static List<Entry> entriesAfter(Storage storage, long index) {
         if (index >= storage.lastIndex()) {
             return List.of();
         }

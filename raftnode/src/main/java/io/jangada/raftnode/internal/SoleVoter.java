@@ -9,6 +9,7 @@ import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
@@ -19,11 +20,9 @@ import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
-import io.jangada.wal.WalRecovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -56,8 +55,8 @@ public final class SoleVoter {
         if (!hasLog(host, group)) {
             throw new IOException("the member has no log in " + host.walDirectory());
         }
-        WalRecovery opened = Wal.open(host.disk(), host.walDirectory(), config, host.identity());
-        try (Wal wal = opened.wal();
+        try (Wal wal = Wal.openLazily(host.disk(), host.walDirectory(), config, host.identity(),
+                Runnable::run);
                 SnapshotStore snapshots = SnapshotStore.open(host.disk(), host.snapshotDirectory(),
                         host.identity(), 1)) {
             long self = host.identity().memberId();
@@ -68,36 +67,33 @@ public final class SoleVoter {
                         wal.mark(group, mark);
                         wal.append(group, hardState, List.of());
                         wal.force();
-                    }, find(opened.groups(), group));
+                    }, wal.group(group));
             HardState before = recovered.storage().initialState().hardState();
-            LogTail tail = new LogTail(recovered.applied(),
-                    LogTail.entriesAfter(recovered.storage(), recovered.applied().index()));
-            long term = Math.max(before.term(), tail.last().term()) + 1;
-            List<Entry> changes = entries(changes(tail.members(), self), term, tail.last().index());
+            TailEnd end = TailEnd.read(recovered, wal.group(group), page -> {});
+            EntryId last = end.state().last();
+            long term = Math.max(before.term(), last.term()) + 1;
+            List<Entry> changes = entries(changes(end.state().confState(), self), term,
+                    last.index());
 
             decision.record();
             forgetLosses(host);
-            if (snapshots.newest(group).filter(file -> file.id().index() > tail.last().index())
+            if (snapshots.newest(group).filter(file -> file.id().index() > last.index())
                     .isPresent()) { // The old leader sent it, and this member never installed it.
                 snapshots.deleteBefore(group, Long.MAX_VALUE);
                 host.disk().syncDirectory(host.snapshotDirectory());
             }
-            wal.append(group, new HardState(term, 0, tail.last().index() + changes.size()),
+            wal.append(group, new HardState(term, 0, last.index() + changes.size()),
                     changes);
             wal.force();
-            return tail.summary(before.commit()).uncommittedCount();
+            return end.uncommittedCount();
         }
     }
 
     /* Opening would create a log, and so hide from the next start that the member has lost it. */
     private static boolean hasLog(StoppedHost host, long group) throws IOException {
         return !host.disk().list(host.walDirectory()).isEmpty()
-                && find(Wal.read(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
-                        host.identity()), group).filter(log -> log.lastIndex() > 0).isPresent();
-    }
-
-    private static Optional<WalRecovery.Group> find(List<WalRecovery.Group> groups, long group) {
-        return groups.stream().filter(one -> one.group() == group).findAny();
+                && Wal.readLazily(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
+                        host.identity(), group).lastIndex() > 0;
     }
 
     /* A learner becomes a voter first, since no change may remove the last voter. */

@@ -8,15 +8,14 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
-import io.jangada.wal.WalRecovery;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The files of a host that does not run. Immutable.
@@ -37,16 +36,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
         GroupConfig config = GroupConfig.builder(group, GroupStart.JOIN,
                 List.of(new Member(identity.memberId(), List.of()))).build();
-        Optional<WalRecovery.Group> found = Wal
-                .read(disk, walDirectory, WalConfig.DEFAULT, identity).stream()
-                .filter(one -> one.group() == group).findAny();
+        StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
         GroupRecovery.Recovered recovered;
         try (SnapshotStore snapshots = SnapshotStore.open(disk, snapshotDirectory, identity, 1)) {
-            recovered = GroupRecovery.read(config, machine, snapshots, found);
+            recovered = GroupRecovery.stopped(config, machine, snapshots,
+                    (resets, mark, hardState) -> {}, stored);
         }
-        LogTail tail = new LogTail(recovered.applied(),
-                LogTail.entriesAfter(recovered.storage(), recovered.applied().index()));
-        tail.applyTo(machine, config);
-        return tail.summary(recovered.storage().initialState().hardState().commit());
+        TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
+        return new GroupExport(end.state().last(), end.uncommittedCount());
     }
 }

@@ -66,6 +66,13 @@ public final class FullDisks {
         look();
     }
 
+    /** Notes whether entries that wait for the state machine have used up the log's share of the disk. That counts as a full disk. */
+    void backlogFull(boolean full) {
+        if (standing.backlogFull(full)) {
+            changed.run();
+        }
+    }
+
     /** Decides again. Called at each tick, and when the leader has changed. */
     public void look() {
         boolean isOwnFull = standing.isOwnDiskFull();

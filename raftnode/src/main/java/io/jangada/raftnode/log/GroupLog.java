@@ -4,14 +4,10 @@ package io.jangada.raftnode.log;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Node;
-import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
-import io.jangada.raft.storage.UnavailableException;
-import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
@@ -25,9 +21,7 @@ import io.jangada.wal.SnapshotMark;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -47,10 +41,9 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private final Node node;
     private final EntryApplier<?> applier;
     private final FullDisks fullDisks;
+    private final Compaction compaction;
     private final ArrayDeque<StorageAppend> durable = new ArrayDeque<>();
     private boolean restoring;
-    /** Whether the next snapshot removes all entries that it covers. */
-    private boolean cutsAll;
     /** The number of submitted appends that are not done. */
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
@@ -63,7 +56,18 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         this.node = node;
         this.applier = applier;
         this.fullDisks = fullDisks;
+        compaction = new Compaction(parts, node, this::cut);
+        parts.storage().pages().readWith(new PageReader(parts, node, compaction::force)::read);
         moveFirstIndex();
+    }
+
+    /** Called at each tick. */
+    public void tick(long now) {
+        if (now % parts.config().electionTimeoutTicks() == 0) {
+            compaction.look();
+        }
+        fullDisks.backlogFull(parts.host().writer().isOverLimit()
+                && applier.index() + 1 < parts.storage().firstIndexInMemory());
     }
 
     /** The first index that the log still has; any thread. */
@@ -128,18 +132,9 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         parts.nodeLoop().execute(() -> fullDisks.logFull(full));
     }
 
-    /*
-     * Removes all applied entries, except those that followers with an unfinished snapshot need.
-     * Other lagging followers will get a snapshot.
-     */
     @Override
-    public void holdsLog() {
-        parts.nodeLoop().execute(() -> {
-            if (applier.index() >= firstIndex) {
-                cutsAll = true;
-                parts.snapshots().makeDurable();
-            }
-        });
+    public void holdsLog(long index) {
+        parts.nodeLoop().execute(() -> compaction.force(index));
     }
 
     @Override
@@ -233,42 +228,28 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     public void durable(AppliedState at, Runnable cut) {
         CompletableFuture<?> unusedEnd = node.fullStatus()
                 .thenAccept(core -> parts.nodeLoop().execute(() -> {
-                    compact(at, core.progress());
+                    compaction.durable(at, core.progress());
                     cut.run();
                     parts.standing().tell(one -> one.snapshotTaken(at));
                 }));
     }
 
-    /*
-     * Keeps some entries for followers that lag a little, so that they need no snapshot. It keeps
-     * more for followers that are receiving a snapshot, so that they need no second one. The size
-     * of the log limits both.
-     */
-    private void compact(AppliedState at, Map<Long, Progress> progress) {
-        long bytesMax = parts.logBytesMax();
-        long toMax = Math.min(at.index(), node.status().applied());
-        long to = cutsAll
-                ? toMax
-                : Math.min(toMax, Math.max(toMax - parts.config().catchUpEntries(),
-                        parts.storage().indexBefore(bytesMax / 2)));
-        if (to >= firstIndex && parts.storage().bytes() <= bytesMax) {
-            Map<Long, Progress> waitedFor = new HashMap<>(progress);
-            waitedFor.keySet()
-                    .removeIf(peer -> cutsAll && !parts.host().network().isConnected(peer));
-            to = parts.snapshots().cutMax(to, waitedFor);
+    @Override
+    public boolean isLogFull(long appliedBytes) {
+        return compaction.applied(appliedBytes);
+    }
+
+    @Override
+    public void sending(long peer, long index) {
+        compaction.catchUps().sending(peer, index);
+    }
+
+    private void cut(SnapshotMark mark) {
+        if (mark.index() < snapshotIndex) {
+            return; // A snapshot is on its way to the disk, and will remove these entries.
         }
-        cutsAll = false;
-        if (to < parts.storage().firstIndex() || to < snapshotIndex) {
-            // A snapshot has removed these entries, or is on its way to the disk and will do so.
-            return;
-        }
-        try {
-            EntryId last = new EntryId(parts.storage().term(to), to);
-            parts.storage().compact(to);
-            parts.host().writer().mark(this, new SnapshotMark(last, at.confState()));
-        } catch (CompactedException | UnavailableException e) {
-            throw new IllegalStateException("an applied entry is missing in the log: " + to, e);
-        }
+        parts.storage().compact(mark.index());
+        parts.host().writer().mark(this, mark);
         moveFirstIndex();
         LOGGER.log(Level.DEBUG, "log cut group={0} first={1}", group(), firstIndex);
     }

@@ -3,13 +3,9 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.MemoryStorage;
-import io.jangada.raft.storage.SlabPool;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raftnode.AppliedState;
@@ -19,17 +15,18 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.WalRecovery;
+import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Recovers a group from the disk, or begins a new one.
@@ -69,45 +66,45 @@ public final class GroupRecovery {
      * @param lastChange the index of the last change of membership that is committed and not
      *     applied; 0 if there is none
      */
-    public record Recovered(MemoryStorage storage, AppliedState applied, long lastChange) {}
+    public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
+
+    private static final long PAGE_BYTES = 1 << 20;
 
     private final GroupConfig config;
     private final StateMachine<?> machine;
     private final SnapshotStore snapshots;
     private final LogWriter marks;
     private final LongConsumer lost;
-    private final SlabPool slabs;
+    private final LongSupplier logBytesMax;
+    private final StoredGroup stored;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
-    private List<Entry> entries = List.of();
+    private long lastIndex;
 
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
             LogWriter marks) {
-        this(config, machine, host.snapshots(), marks, host.losses()::add, host.slabs());
+        this(config, machine, host.snapshots(), host.writer().stored(config.group()), marks,
+                host.losses()::add, host.logBytesMax());
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, LongConsumer lost, SlabPool slabs) {
+            StoredGroup stored, LogWriter marks, LongConsumer lost,
+            LongSupplier hostBytesMax) {
         this.config = config;
         this.machine = machine;
         this.snapshots = snapshots;
+        this.stored = stored;
         this.marks = marks;
         this.lost = lost;
-        this.slabs = slabs;
-    }
-
-    /** Like {@link #recover}, for a group that will not run: this writes nothing to the log. */
-    public static Recovered read(GroupConfig config, StateMachine<?> machine,
-            SnapshotStore snapshots, Optional<WalRecovery.Group> found) throws IOException {
-        return stopped(config, machine, snapshots, (resets, mark, hardState) -> {}, found);
+        long ownBytesMax = config.limits().logBytesMax();
+        logBytesMax = () -> Math.min(ownBytesMax, hostBytesMax.getAsLong());
     }
 
     /** Like {@link #recover}, without a host. {@code config} names only this member, so no log is reset. */
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
-            SnapshotStore snapshots, LogWriter marks, Optional<WalRecovery.Group> found)
-            throws IOException {
-        return new GroupRecovery(config, machine, snapshots, marks, group -> {}, new SlabPool(0))
-                .recover(found, () -> Snapshot.EMPTY);
+            SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
+        return new GroupRecovery(config, machine, snapshots, stored, marks, group -> {},
+                () -> PAGE_BYTES).recover(() -> Snapshot.EMPTY);
     }
 
     /**
@@ -117,9 +114,8 @@ public final class GroupRecovery {
      * @throws IOException if the disk fails, or if state and log do not match and no other
      *     member can help
      */
-    public Recovered recover(Optional<WalRecovery.Group> found, SnapshotSource source)
-            throws IOException {
-        found.ifPresent(this::take);
+    public Recovered recover(SnapshotSource source) throws IOException {
+        readLog();
         AppliedState applied = machine.recover();
         if (mark.index() == 0 && hardState.isEmpty() && applied.index() == 0
                 && config.start() == GroupStart.NEW) {
@@ -128,33 +124,40 @@ public final class GroupRecovery {
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
         }
-        if (applied.index() > mark.index() + entries.size()) {
+        if (applied.index() > lastIndex) {
             beginAnew(applied, "group " + config.group() + ": the state machine has applied "
                     + applied.last() + ", but the log ends at index "
-                    + (mark.index() + entries.size()) + ": one of the two is an older copy");
+                    + lastIndex + ": one of the two is an older copy");
         }
-        return new Recovered(storage(applied, source), applied, lastChange(applied));
+        GroupStorage storage = storage(applied, source);
+        return new Recovered(storage, applied, lastChange(storage, applied));
     }
 
-    private long lastChange(AppliedState applied) {
-        return entries.stream()
-                .filter(entry -> entry.type() != EntryType.NORMAL
-                        && entry.index() > applied.index()
-                        && entry.index() <= hardState.commit())
-                .mapToLong(Entry::index).max().orElse(0);
+    private long lastChange(GroupStorage storage, AppliedState applied) {
+        long last = 0;
+        long next = storage.nextConfChange(applied.index() + 1);
+        while (next <= hardState.commit()) {
+            last = next;
+            next = storage.nextConfChange(next + 1);
+        }
+        return last;
     }
 
-    private void take(WalRecovery.Group group) {
-        mark = group.mark();
-        hardState = group.hardState();
-        entries = group.entries();
+    private void readLog() throws IOException {
+        mark = stored.mark();
+        hardState = stored.hardState();
+        lastIndex = stored.lastIndex();
         /*
          * These entries have an earlier term than the mark. Terms never decrease along a log, so
          * the entries come from the log that a snapshot replaced.
          */
-        if (!entries.isEmpty() && entries.getFirst().term() < mark.id().term()) {
-            entries = List.of();
+        if (lastIndex > mark.index() && term(mark.index() + 1) < mark.id().term()) {
+            lastIndex = mark.index();
         }
+    }
+
+    private long term(long index) throws IOException {
+        return stored.read(index, 0).getFirst().term();
     }
 
     private AppliedState fromFile(AppliedState held) throws IOException {
@@ -188,13 +191,12 @@ public final class GroupRecovery {
         return at;
     }
 
-    private boolean logHas(EntryId id) {
+    private boolean logHas(EntryId id) throws IOException {
         if (id.index() == mark.index()) {
             return id.equals(mark.id());
         }
-        long position = id.index() - mark.index() - 1;
-        return position >= 0 && position < entries.size()
-                && entries.get((int) position).term() == id.term();
+        return id.index() > mark.index() && id.index() <= lastIndex
+                && term(id.index()) == id.term();
     }
 
     /**
@@ -230,7 +232,7 @@ public final class GroupRecovery {
                 : Math.max(hardState.commit(), begin.index()));
         marks.write(resets, begin, hardState);
         mark = begin;
-        entries = List.of();
+        lastIndex = begin.index();
     }
 
     private ConfState initialMembers() {
@@ -242,8 +244,8 @@ public final class GroupRecovery {
      * The storage must have the configuration at the last applied entry, because later changes are
      * applied again.
      */
-    private MemoryStorage storage(AppliedState applied, SnapshotSource source) {
-        MemoryStorage storage = new MemoryStorage(source, slabs);
+    private GroupStorage storage(AppliedState applied, SnapshotSource source) throws IOException {
+        var storage = new GroupStorage(source, logBytesMax);
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(
@@ -252,10 +254,12 @@ public final class GroupRecovery {
                 throw new IllegalStateException("an empty storage takes any snapshot", e);
             }
         }
-        storage.append(entries);
         /* The log may lack the latest commit index, but applied entries are committed. */
         storage.setHardState(new HardState(hardState.term(), hardState.vote(),
                 Math.max(hardState.commit(), applied.index())));
+        while (storage.lastIndex() < lastIndex) {
+            storage.append(stored.read(storage.lastIndex() + 1, PAGE_BYTES));
+        }
         return storage;
     }
 }

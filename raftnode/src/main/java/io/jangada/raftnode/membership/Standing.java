@@ -34,6 +34,7 @@ public final class Standing {
     private volatile long leader;
     private volatile boolean logFull;
     private volatile boolean stateFull;
+    private volatile boolean backlogFull;
     private volatile Optional<DropReason> refusal = Optional.empty();
     private volatile ConfState confState;
     private volatile Electorate electorate;
@@ -75,7 +76,7 @@ public final class Standing {
 
     /** Whether this member's log or state waits for room on the disk. */
     public boolean isOwnDiskFull() {
-        return logFull || stateFull;
+        return logFull || stateFull || backlogFull;
     }
 
     /**
@@ -118,6 +119,19 @@ public final class Standing {
 
     public void stateFull(boolean now) {
         stateFull = now;
+    }
+
+    /** Returns whether this is a change. */
+    public boolean backlogFull(boolean now) {
+        if (backlogFull == now) {
+            return false;
+        }
+        backlogFull = now;
+        if (now) {
+            LOGGER.log(Level.WARNING, "the state machine lags, and the log is at its limit on the"
+                    + " disk group=" + group);
+        }
+        return true;
     }
 
     public void refusal(Optional<DropReason> now) {

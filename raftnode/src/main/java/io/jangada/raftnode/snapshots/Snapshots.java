@@ -11,7 +11,6 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
-import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
@@ -77,6 +76,12 @@ public final class Snapshots implements SnapshotSource {
          */
         void durable(AppliedState at, Runnable cut);
 
+        /** Reports that entries with {@code appliedBytes} more are applied. Returns whether the log wants a snapshot for them. Node loop. */
+        boolean isLogFull(long appliedBytes);
+
+        /** Reports that {@code peer} is offered the snapshot at {@code index}. Node loop. */
+        void sending(long peer, long index);
+
         /** Reports that the state could not be written to a file. Node loop. */
         void notWritten(Exception failure);
 
@@ -105,11 +110,8 @@ public final class Snapshots implements SnapshotSource {
     private final boolean isPersistent;
     private final PartialSnapshot partial;
     private final TreeMap<EntryId, SnapshotFile> received = new TreeMap<>();
-    /**
-     * For each member that was sent a snapshot and has not caught up: the index from which it needs
-     * the log.
-     */
-    private final Map<Long, Long> catchingUp = new HashMap<>();
+    /** The index of the last snapshot that each member was offered, while the log continues from it. */
+    private final Map<Long, Long> sent = new HashMap<>();
     /** The number of the last offer to each member. */
     private final Map<Long, Long> offered = new HashMap<>();
     private long offers;
@@ -177,6 +179,8 @@ public final class Snapshots implements SnapshotSource {
             newest = null;
         }
         received.values().removeIf(this::isRefused);
+        sent.values().removeIf(at -> at < index - 1);
+        offered.keySet().retainAll(peers.present());
         fileWork.execute(() -> {
             try {
                 store.deleteBefore(group, index - 1);
@@ -233,8 +237,11 @@ public final class Snapshots implements SnapshotSource {
      * Notes that all entries up to {@code index} are applied. If enough of them are new, or the log
      * is full, this makes the state durable, so that the group can remove old log entries. Does
      * nothing while that is in progress.
+     *
+     * @param bytes the size of the entries since the last call
      */
-    public void applied(long index, boolean logIsFull) {
+    public void applied(long index, long bytes) {
+        boolean logIsFull = owner().isLogFull(bytes);
         boolean isDue = index - countedFrom >= snapshotCount || (logIsFull && index > countedFrom);
         if ((isPersistent || !fileFailed) ? !isDue : !mayRetryFile()) {
             return;
@@ -254,24 +261,9 @@ public final class Snapshots implements SnapshotSource {
         }
     }
 
-    /**
-     * Returns the index up to which the group may remove log entries, at most {@code index}. A
-     * member that is receiving a snapshot needs the entries after it until it has caught up;
-     * otherwise it would need another snapshot, and so on (etcd holds compaction back, too).
-     *
-     * @param progress the progress of the members; empty if another member leads
-     */
-    public long cutMax(long index, Map<Long, Progress> progress) {
-        catchingUp.keySet().retainAll(progress.keySet());
-        offered.keySet().retainAll(progress.keySet());
-        progress.forEach((peer, known) -> catchingUp.computeIfPresent(peer,
-                (ignored, from) -> known.match() < index ? Math.max(from, known.match()) : null));
-        catchingUp.values().removeIf(from -> from < firstIndex - 1);
-        long max = index;
-        for (long from : catchingUp.values()) {
-            max = Math.min(max, from);
-        }
-        return madeIndex > 0 && madeIndex >= firstIndex - 1 ? Math.min(max, madeIndex) : max;
+    /** The index of a snapshot that is made for a member, which will need the entries after it; 0 if there is none. */
+    public long madeIndex() {
+        return madeIndex;
     }
 
     /*
@@ -343,7 +335,8 @@ public final class Snapshots implements SnapshotSource {
     /** Sends the file of {@code message}, and reports to the core whether it has arrived. */
     public void send(Message.InstallSnapshot message) {
         madeIndex = 0;
-        Long before = catchingUp.put(message.to(), message.snapshot().index());
+        owner().sending(message.to(), message.snapshot().index());
+        Long before = sent.put(message.to(), message.snapshot().index());
         // The member's disk may be full.
         boolean isAgain = before != null && before == message.snapshot().index();
         long offer = ++offers;

@@ -17,6 +17,7 @@ import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
+import io.jangada.raftnode.host.LogReads;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
@@ -63,7 +64,8 @@ class PartialSnapshotTest {
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
                 failure -> {});
         partial = new PartialSnapshot(new HostParts(7, 1, loop, loop, disk,
-                new WalWriter(wal, loop, instruments), store, network,
+                new WalWriter(wal, loop, instruments, Long.MAX_VALUE), new LogReads(loop), store,
+                network,
                 new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
                 new FileWork(loops.background()), instruments,
                 random, member,

@@ -131,7 +131,7 @@ public final class FlagTable {
             max-learners | number | 1 | used | Learners in the cluster.
             compaction-sleep-interval | duration | 0s | used | Pause between two steps of a compaction; 0 for 10 ms.
             downgrade-check-time | duration | 5s | ignored | there are no downgrades
-            snapshot-catchup-entries | unsigned | 5000 | used | Entries that stay in the log for slow followers.
+            snapshot-catchup-entries | unsigned | 5000 | used | Entries that stay in the log for slow followers. From 5000 on, the leader keeps up to 1 GiB more on its disk while a follower needs it.
             # Unsafe features
             force-new-cluster | bool | false | used | Makes this member the only one of a new cluster, with its data and its IDs. Each start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | the log is always forced to disk

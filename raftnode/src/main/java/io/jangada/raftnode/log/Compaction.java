@@ -1,0 +1,102 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.log;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.node.Node;
+import io.jangada.raft.storage.CompactedException;
+import io.jangada.raft.storage.UnavailableException;
+import io.jangada.raft.tracker.Progress;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.group.GroupParts;
+import io.jangada.wal.SnapshotMark;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Removes the entries that a durable state covers, unless a member {@linkplain CatchUps needs them} and the disk has room for them. Belongs
+ * to the node loop.
+ */
+final class Compaction {
+    private final GroupParts parts;
+    private final Node node;
+    private final CatchUps catchUps;
+    private final Consumer<SnapshotMark> cut;
+    /** The last durable state. */
+    private AppliedState durable = AppliedState.NONE;
+    /** The log would begin after this index, if no member lagged. */
+    private long wanted;
+    /** The host needs the room of the entries up to this index. */
+    private long forced;
+    /** About the size of the applied entries that count towards the next snapshot. */
+    private long appliedBytes;
+
+    /** @param cut lets the log begin after a mark */
+    Compaction(GroupParts parts, Node node, Consumer<SnapshotMark> cut) {
+        this.parts = parts;
+        this.node = node;
+        this.cut = cut;
+        catchUps = new CatchUps(parts.config(), parts.host().loops().clock());
+    }
+
+    CatchUps catchUps() {
+        return catchUps;
+    }
+
+    /** Notes that entries with {@code bytes} more are applied. Returns whether they are enough for a snapshot. */
+    boolean applied(long bytes) {
+        appliedBytes += bytes;
+        return appliedBytes > parts.logBytesMax();
+    }
+
+    /** Notes that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
+    void durable(AppliedState at, Map<Long, Progress> progress) {
+        long bytesMax = parts.logBytesMax();
+        long toMax = Math.min(at.index(), node.status().applied());
+        durable = at;
+        wanted = Math.min(toMax, Math.max(forced, Math.max(
+                toMax - parts.config().catchUpEntries(),
+                parts.storage().indexBefore(bytesMax / 2))));
+        parts.storage().unloadTo(wanted);
+        appliedBytes = wanted == toMax
+                ? 0
+                : Math.min(parts.storage().bytes(), bytesMax - bytesMax / 8);
+        compact(progress);
+    }
+
+    /** Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. */
+    void force(long index) {
+        forced = Math.max(forced, index);
+        if (wanted >= index) {
+            look();
+        } else if (node.status().applied() > Math.max(wanted, parts.storage().firstIndex() - 1)) {
+            parts.snapshots().makeDurable();
+        }
+    }
+
+    /** Removes the entries that lagging members no longer need. */
+    void look() {
+        if (wanted >= parts.storage().firstIndex()) {
+            CompletableFuture<?> unusedEnd = node.fullStatus()
+                    .thenAccept(core -> parts.nodeLoop().execute(() -> compact(core.progress())));
+        }
+    }
+
+    private void compact(Map<Long, Progress> progress) {
+        long from = parts.storage().firstIndex() - 1;
+        long least = parts.standing().isOwnDiskFull() ? Math.max(forced, wanted) : forced;
+        long to = catchUps.cutMax(from, wanted, least, progress);
+        long made = parts.snapshots().madeIndex();
+        if (made > 0 && made >= Math.max(from, least)) {
+            to = Math.min(to, made);
+        }
+        if (to > from) {
+            try {
+                cut.accept(new SnapshotMark(new EntryId(parts.storage().term(to), to),
+                        durable.confState()));
+            } catch (CompactedException | UnavailableException e) {
+                throw new IllegalStateException("an applied entry is missing in the log: " + to, e);
+            }
+        }
+    }
+}

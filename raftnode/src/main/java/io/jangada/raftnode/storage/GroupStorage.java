@@ -1,0 +1,203 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.storage;
+
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.InvariantViolation;
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.storage.CompactedException;
+import io.jangada.raft.storage.MemoryStorage;
+import io.jangada.raft.storage.SlabPool;
+import io.jangada.raft.storage.SnapshotOutOfDateException;
+import io.jangada.raft.storage.SnapshotSource;
+import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
+import io.jangada.raft.storage.Storage;
+import io.jangada.raft.storage.UnavailableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+
+/**
+ * The stable log of a group (ADR 15). Memory has the newest entries, and all that are not committed. Of the older ones, this class keeps only
+ * the terms and the changes of membership; {@link Pages} reads them back. Belongs to the node loop, once the group runs.
+ */
+public final class GroupStorage implements Storage {
+    private final MemoryStorage memory;
+    private final Pages pages = new Pages();
+    private final LongSupplier bytesMax;
+    /** The first index of each term. The first key is the index before the log's first entry. */
+    private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
+    private final TreeSet<Long> confChanges = new TreeSet<>();
+    private long firstIndex = 1;
+    private long lastTerm;
+
+    /**
+     * An empty log.
+     *
+     * @param source makes snapshots for followers whose next entry is compacted
+     * @param bytesMax the size of the committed entries in memory
+     */
+    public GroupStorage(SnapshotSource source, LongSupplier bytesMax) {
+        memory = new MemoryStorage(source);
+        this.bytesMax = bytesMax;
+    }
+
+    /** Takes arrays from the node loop's {@code pool} from now on. The thread that recovers the log must not. */
+    public void use(SlabPool pool) {
+        memory.use(pool);
+    }
+
+    /** The entries that were read back. */
+    public Pages pages() {
+        return pages;
+    }
+
+    @Override
+    public InitialState initialState() {
+        return memory.initialState();
+    }
+
+    @Override
+    public boolean maybeLoad(long index) {
+        return index >= memory.firstIndex() || pages.maybeLoad(index);
+    }
+
+    @Override
+    public List<Entry> entries(long from, long to, long bytesMax) throws CompactedException {
+        if (from < firstIndex) {
+            throw new CompactedException();
+        }
+        return from >= memory.firstIndex()
+                ? memory.entries(from, to, bytesMax)
+                : pages.take(from, Math.min(to, memory.firstIndex()), bytesMax);
+    }
+
+    @Override
+    public long nextConfChange(long from) {
+        return Objects.requireNonNullElse(confChanges.ceiling(from), Long.MAX_VALUE);
+    }
+
+    @Override
+    public long term(long index) throws CompactedException, UnavailableException {
+        if (index >= memory.firstIndex() - 1) {
+            return memory.term(index);
+        }
+        Map.Entry<Long, Long> begun = terms.floorEntry(index);
+        if (begun == null) {
+            throw new CompactedException();
+        }
+        return begun.getValue();
+    }
+
+    @Override
+    public long lastIndex() {
+        return memory.lastIndex();
+    }
+
+    @Override
+    public long firstIndex() {
+        return firstIndex;
+    }
+
+    /** The first index from which memory has all entries. */
+    public long firstIndexInMemory() {
+        return memory.firstIndex();
+    }
+
+    /** The last index after which the entries in memory take at least {@code bytes}; the one before them if they take less. */
+    public long indexBefore(long bytes) {
+        return Math.max(memory.indexBefore(bytes), memory.firstIndex() - 1);
+    }
+
+    /** The approximate size of the newest entries, which are in memory. */
+    public long bytes() {
+        return memory.bytes();
+    }
+
+    @Override
+    public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
+        return memory.snapshot();
+    }
+
+    public void setHardState(HardState saved) {
+        memory.setHardState(saved);
+    }
+
+    /** Appends durable entries, which replace those from the first one's index on. Old entries then leave memory, if it has too many. */
+    public void append(List<Entry> added) {
+        if (!added.isEmpty()) {
+            outline(added);
+            memory.append(added);
+        }
+        long max = bytesMax.getAsLong();
+        if (memory.bytes() > max) {
+            memory.pack(memory.initialState().hardState().commit());
+            unloadTo(memory.indexBefore(max - max / 4 - 2 * MemoryStorage.UNPACKED_BYTES));
+        }
+    }
+
+    private void outline(List<Entry> added) {
+        long from = Math.max(added.getFirst().index(), firstIndex);
+        if (from <= lastIndex()) {
+            terms.tailMap(from, true).clear();
+            confChanges.tailSet(from, true).clear();
+            lastTerm = terms.lastEntry().getValue();
+        }
+        for (int i = (int) (from - added.getFirst().index()); i < added.size(); i++) {
+            Entry entry = added.get(i);
+            if (entry.term() != lastTerm) {
+                lastTerm = entry.term();
+                terms.put(entry.index(), lastTerm);
+            }
+            if (entry.type() != EntryType.NORMAL) {
+                confChanges.add(entry.index());
+            }
+        }
+    }
+
+    /** See {@link MemoryStorage#pack}. */
+    public void pack(long index) {
+        memory.pack(index);
+    }
+
+    /** Lets the committed entries up to {@code index} leave memory. The log still has them. */
+    public void unloadTo(long index) {
+        if (index >= memory.firstIndex()) {
+            try {
+                memory.compact(index);
+            } catch (CompactedException impossible) {
+                throw new InvariantViolation("memory no longer has entry " + index);
+            }
+        }
+    }
+
+    /** Removes the entries up to {@code index}, which the log has. */
+    public void compact(long index) {
+        long term = Objects.requireNonNull(terms.floorEntry(index)).getValue();
+        unloadTo(index);
+        terms.headMap(index).clear();
+        terms.put(index, term);
+        confChanges.headSet(index, true).clear();
+        firstIndex = index + 1;
+        pages.dropTo(index);
+    }
+
+    /**
+     * Replaces the whole log with {@code received}.
+     *
+     * @throws SnapshotOutOfDateException if the current snapshot is not older
+     */
+    public void applySnapshot(Snapshot received) throws SnapshotOutOfDateException {
+        memory.applySnapshot(received);
+        lastTerm = received.id().term();
+        terms.clear();
+        terms.put(received.index(), lastTerm);
+        confChanges.clear();
+        firstIndex = received.index() + 1;
+        pages.dropTo(Long.MAX_VALUE);
+    }
+}

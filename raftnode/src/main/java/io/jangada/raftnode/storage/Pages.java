@@ -1,0 +1,86 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.storage;
+
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.InvariantViolation;
+import io.jangada.raft.storage.EntrySlices;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Committed entries that were read back from the disk, for the state machine or for a follower. Each reader takes its page from front to
+ * end, and the page then leaves memory. One page is read at a time, in the order of the requests. Belongs to the node loop.
+ */
+public final class Pages {
+    /** One for the state machine, and the others for followers. */
+    static final int COUNT_MAX = 4;
+
+    private final ArrayDeque<List<Entry>> loaded = new ArrayDeque<>();
+    /** The first indexes of the pages to read. The first of them is being read. */
+    private final ArrayDeque<Long> wanted = new ArrayDeque<>();
+    private LongConsumer reader = from -> {};
+
+    /** Lets {@code value} begin to read each page, from the given index on. It must call {@link #loaded} in a later task. */
+    public void readWith(LongConsumer value) {
+        reader = value;
+    }
+
+    /** Whether a page has the entry at {@code index}. If not, asks for one. */
+    boolean maybeLoad(long index) {
+        if (page(index) != null) {
+            return true;
+        }
+        if (!wanted.contains(index)) {
+            wanted.add(index);
+            if (wanted.size() == 1) {
+                reader.accept(index);
+            }
+        }
+        return false;
+    }
+
+    /** Ends the current read. {@code page} is empty if the log no longer has the entries. */
+    public void loaded(List<Entry> page) {
+        wanted.remove();
+        if (!page.isEmpty()) {
+            loaded.add(page);
+        }
+        if (loaded.size() > COUNT_MAX) {
+            loaded.remove();
+        }
+        if (!wanted.isEmpty()) {
+            reader.accept(wanted.getFirst());
+        }
+    }
+
+    /** The entries in [from, to), as far as one page has them. {@link #maybeLoad} must have found the first one. */
+    List<Entry> take(long from, long to, long bytesMax) {
+        List<Entry> page = page(from);
+        if (page == null) {
+            throw new InvariantViolation("entry " + from + " is not loaded");
+        }
+        long first = page.getFirst().index();
+        List<Entry> taken = EntrySlices.slice(page, (int) (from - first),
+                (int) Math.min(page.size(), to - first), bytesMax);
+        if (taken.getLast().index() == page.getLast().index()) {
+            loaded.removeIf(one -> one.getFirst().index() == first);
+        }
+        return taken;
+    }
+
+    /** Drops the pages that end at {@code index} or before. */
+    void dropTo(long index) {
+        loaded.removeIf(page -> page.getLast().index() <= index);
+    }
+
+    private @Nullable List<Entry> page(long index) {
+        for (List<Entry> page : loaded) {
+            if (page.getFirst().index() <= index && index <= page.getLast().index()) {
+                return page;
+            }
+        }
+        return null;
+    }
+}
