@@ -49,7 +49,7 @@ final class CatchUps {
         long max = to;
         for (Map.Entry<Long, Progress> peer : progress.entrySet()) {
             Position at = position(peer.getKey(), peer.getValue());
-            if (at == null || at.index() >= to) {
+            if (at == null || peer.getValue().match() >= Math.max(to, at.index())) {
                 lagging.remove(peer.getKey());
                 continue;
             }

@@ -27,9 +27,12 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
     void read(long from) {
         StoredGroup stored = parts.host().writer().stored(parts.config().group());
         long bytes = Math.min(PAGE_BYTES_MAX, parts.logBytesMax() / PAGES_PER_LOG);
+        // Only the entries before these are committed for certain. A leader may replace later ones during the read.
+        long end = parts.storage().firstIndexInMemory();
         parts.host().logReads().execute(() -> {
             try {
-                List<Entry> page = stored.read(from, bytes);
+                List<Entry> page = stored.read(from, bytes).stream()
+                        .filter(entry -> entry.index() < end).toList();
                 parts.nodeLoop().execute(() -> loaded(page));
             } catch (IOException failed) {
                 parts.nodeLoop().execute(() -> failed(from, failed));
@@ -39,10 +42,8 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
         });
     }
 
-    /* Memory has the later entries, and a leader may still replace some of those. */
     private void loaded(List<Entry> page) {
-        long end = parts.storage().firstIndexInMemory();
-        parts.storage().pages().loaded(page.stream().filter(entry -> entry.index() < end).toList());
+        parts.storage().pages().loaded(page);
         node.entriesLoaded();
     }
 
