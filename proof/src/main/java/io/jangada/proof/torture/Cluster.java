@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * of its members and links.
  */
 final class Cluster implements AutoCloseable {
-    /** Low, so that a member that was away for some time receives a snapshot. */
-    private static final String SNAPSHOT_COUNT = "1000";
+    /** The entries between snapshots, and behind one. Low, so that a member that was away for some time receives a snapshot. */
+    static final String SNAPSHOT_COUNT = "1000";
     private static final int PORTS_EACH = 2;
 
     private final List<Member> members = new ArrayList<>();

@@ -98,6 +98,8 @@ final class Member implements AutoCloseable {
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
                 FlagValues.removeFrom(builder.environment());
+                // A variable and no flag: etcd 3.4 refuses the flag, but only warns of the variable.
+                builder.environment().put("ETCD_SNAPSHOT_CATCHUP_ENTRIES", Cluster.SNAPSHOT_COUNT);
                 process = builder.start();
             }
         } finally {
