@@ -199,7 +199,6 @@ public final class RaftNode<R> {
         Snapshots snapshots = new Snapshots(config, host, peers, machine.isPersistent());
         GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
                 marks).recover(snapshots);
-        recovered.storage().use(host.slabs());
         RaftNode<R> started = new RaftNode<>(config, host, machine, recovered, snapshots,
                 peers, introductions);
         LOGGER.log(Level.INFO, "group started group={0} member={1} applied={2} last={3}",

@@ -61,11 +61,6 @@ public final class MemoryStorage implements Storage {
         return storage;
     }
 
-    /** Packs later entries into arrays from {@code pool}: for a log that one thread has filled, and now hands to the pool's thread. */
-    public void use(SlabPool pool) {
-        packed.use(pool);
-    }
-
     @Override
     public InitialState initialState() {
         return new InitialState(hardState, snapshot.confState());

@@ -16,16 +16,12 @@ import java.util.List;
  */
 final class PackedEntries {
     private final ArrayList<Slab> slabs = new ArrayList<>();
-    private SlabPool pool;
+    private final SlabPool pool;
     private long bytes;
 
     /** An empty list that takes its arrays from {@code pool}. */
     PackedEntries(SlabPool pool) {
         this.pool = pool;
-    }
-
-    void use(SlabPool next) {
-        pool = next;
     }
 
     boolean isEmpty() {

@@ -6,6 +6,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.storage.SlabPool;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raftnode.AppliedState;
@@ -75,6 +76,7 @@ public final class GroupRecovery {
     private final SnapshotStore snapshots;
     private final LogWriter marks;
     private final LongConsumer lost;
+    private final SlabPool slabs;
     private final LongSupplier logBytesMax;
     private final StoredGroup stored;
     private SnapshotMark mark = SnapshotMark.NONE;
@@ -84,11 +86,11 @@ public final class GroupRecovery {
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
             LogWriter marks) {
         this(config, machine, host.snapshots(), host.writer().stored(config.group()), marks,
-                host.losses()::add, host.logBytesMax());
+                host.losses()::add, host.slabs(), host.logBytesMax());
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            StoredGroup stored, LogWriter marks, LongConsumer lost,
+            StoredGroup stored, LogWriter marks, LongConsumer lost, SlabPool slabs,
             LongSupplier hostBytesMax) {
         this.config = config;
         this.machine = machine;
@@ -96,6 +98,7 @@ public final class GroupRecovery {
         this.stored = stored;
         this.marks = marks;
         this.lost = lost;
+        this.slabs = slabs;
         long ownBytesMax = config.limits().logBytesMax();
         logBytesMax = () -> Math.min(ownBytesMax, hostBytesMax.getAsLong());
     }
@@ -104,7 +107,7 @@ public final class GroupRecovery {
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
         return new GroupRecovery(config, machine, snapshots, stored, marks, group -> {},
-                () -> PAGE_BYTES).recover(() -> Snapshot.EMPTY);
+                new SlabPool(0), () -> PAGE_BYTES).recover(() -> Snapshot.EMPTY);
     }
 
     /**
@@ -245,7 +248,7 @@ public final class GroupRecovery {
      * applied again.
      */
     private GroupStorage storage(AppliedState applied, SnapshotSource source) throws IOException {
-        var storage = new GroupStorage(source, logBytesMax);
+        var storage = new GroupStorage(source, slabs, logBytesMax);
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(
@@ -258,7 +261,7 @@ public final class GroupRecovery {
         storage.setHardState(new HardState(hardState.term(), hardState.vote(),
                 Math.max(hardState.commit(), applied.index())));
         while (storage.lastIndex() < lastIndex) {
-            storage.append(stored.read(storage.lastIndex() + 1, PAGE_BYTES));
+            storage.appendRecovered(stored.read(storage.lastIndex() + 1, PAGE_BYTES));
         }
         return storage;
     }

@@ -39,16 +39,12 @@ public final class GroupStorage implements Storage {
      * An empty log.
      *
      * @param source makes snapshots for followers whose next entry is compacted
+     * @param slabs belongs to the node loop
      * @param bytesMax the size of the committed entries in memory
      */
-    public GroupStorage(SnapshotSource source, LongSupplier bytesMax) {
-        memory = new MemoryStorage(source);
+    public GroupStorage(SnapshotSource source, SlabPool slabs, LongSupplier bytesMax) {
+        memory = new MemoryStorage(source, slabs);
         this.bytesMax = bytesMax;
-    }
-
-    /** Takes arrays from the node loop's {@code pool} from now on. The thread that recovers the log must not. */
-    public void use(SlabPool pool) {
-        memory.use(pool);
     }
 
     /** The entries that were read back. */
@@ -137,6 +133,15 @@ public final class GroupStorage implements Storage {
         if (memory.bytes() > max) {
             memory.pack(memory.initialState().hardState().commit());
             unloadTo(memory.indexBefore(max - max / 4 - 2 * MemoryStorage.UNPACKED_BYTES));
+        }
+    }
+
+    /** Appends entries that a start has read. This packs nothing, because the thread that starts a group must not use the node loop's slabs. */
+    public void appendRecovered(List<Entry> read) {
+        outline(read);
+        memory.append(read);
+        if (memory.bytes() > bytesMax.getAsLong()) {
+            unloadTo(Math.min(memory.initialState().hardState().commit(), lastIndex()));
         }
     }
 
