@@ -10,8 +10,9 @@ import java.util.function.Consumer;
  * The connections between this member and its peers. The network may lose messages, but never
  * changes them. Messages from one thread to one peer arrive in order unless their connection
  * breaks. There are two exceptions. Votes, heartbeats, their responses and TimeoutNow may overtake
- * other messages. And appends and proposals keep their order only among themselves. Messages for a disconnected peer are not kept, because the core repeats what is still
- * relevant (Raft thesis 3.3).
+ * other messages. And appends and proposals keep their order only among themselves. Messages
+ * for a disconnected peer are not kept, because the core repeats what is still relevant
+ * (Raft thesis 3.3).
  *
  * <p>Any thread may call all methods except {@link #start}, before and after it. A member has the
  * same ID in all groups of its host.

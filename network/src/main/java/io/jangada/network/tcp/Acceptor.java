@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts connections from peers, after checking their introduction. Each peer has at most one
  * stream of messages and one of entries: a new one replaces the old one, which must be dead.
- * Thread-safe; each
- * connection belongs to its event loop.
+ * Thread-safe; each connection belongs to its event loop.
  */
 final class Acceptor {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of messages for a peer. It has three lanes, each with a limit and in order. Messages
  * that keep a leader in office or elect one are urgent: they leave first, and have room when the
- * other lanes are full. Appends and proposals have a lane for the stream of entries. Any thread adds messages; the peer's event loop takes them.
+ * other lanes are full. Appends and proposals have a lane for the stream of entries. Any thread
+ * adds messages; the peer's event loop takes them.
  *
  * <p>Urgent messages overtake ordinary ones. This is safe, because the network may reorder messages
  * in any case (Raft thesis 3.1). In detail: 1. A heartbeat never commits more than its peer has

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /**
  * The log of a group. It connects the core, the log writer and the snapshots. Durable entries go
  * into the storage, and the core learns of them, both in the order in which the core submitted
- * them. After a snapshot, it removes the entries that the snapshot covers. Belongs to the node
+ * them. {@link Compaction} decides which old entries it removes. Belongs to the node
  * loop, except {@link #firstIndex} and the methods of {@link WalClient} and
  * {@link Snapshots.Group}.
  */
