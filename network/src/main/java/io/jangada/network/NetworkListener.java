@@ -42,10 +42,10 @@ public interface NetworkListener {
     default void connected(long peer) {}
 
     /**
-     * The process of {@code peer} has ended, as far as the network can tell: the connection to the
-     * peer broke, and its address now refuses connections. A timeout causes no call, and neither
-     * does a connection that breaks and comes back. This is a hint and no proof, because a firewall
-     * or a proxy can refuse too. Messages that the peer sent earlier may still arrive.
+     * The process of {@code peer} has ended, as far as the network can tell: the connections to
+     * and from the peer broke, and its address now refuses connections. A timeout causes no call,
+     * and neither does a connection that breaks and comes back. This is a hint and no proof,
+     * because a firewall can do the same.
      *
      * <p>Called at most once after each {@link #connected}, on an event loop; must not block.
      */

@@ -122,6 +122,11 @@ final class Acceptor {
                 .bind(place);
     }
 
+    /** Whether a stream of messages or entries from {@code peer} is open; any thread. */
+    boolean hears(long peer) {
+        return streams.containsKey(peer) || entryStreams.containsKey(peer);
+    }
+
     /** Closes the streams of messages and entries from {@code peer}. */
     void disconnect(long peer, String reason) {
         close(streams.get(peer), reason);

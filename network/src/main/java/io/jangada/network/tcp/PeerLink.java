@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,8 @@ final class PeerLink {
     private final Dialer dialer;
     private final TcpLimits limits;
     private final NetworkListener listener;
+    /** Whether a connection from the peer is open. */
+    private final BooleanSupplier isHeard;
     private final InstantSource clock;
     private final Backoff backoff;
     private final PeerQueue queue;
@@ -99,13 +102,15 @@ final class PeerLink {
 
     /** A link that does nothing before {@link #open}. */
     PeerLink(PeerAddress address, EventLoop loop, Dialer dialer, TcpLimits limits,
-            NetworkListener listener, Backoff backoff, InstantSource clock) {
+            NetworkListener listener, BooleanSupplier isHeard, Backoff backoff,
+            InstantSource clock) {
         this.id = address.id();
         this.address = address;
         this.loop = loop;
         this.dialer = dialer;
         this.limits = limits;
         this.listener = listener;
+        this.isHeard = isHeard;
         this.backoff = backoff;
         this.clock = clock;
         this.queue = new PeerQueue(limits);
@@ -343,10 +348,13 @@ final class PeerLink {
             backoff.reset();
         }
 
-        /* A running peer may refuse at its other addresses, so only the last working one counts. */
+        /*
+         * A running peer may refuse at its other addresses, so only the last working one counts. A
+         * proxy may refuse for it too, but then the peer's own connections stay open.
+         */
         @Override
         public void refusedAt(SocketAddress place) {
-            if (!isGone && wasReachedAt(place)) {
+            if (!isGone && wasReachedAt(place) && !isHeard.getAsBoolean()) {
                 isGone = true;
                 listener.gone(id);
             }

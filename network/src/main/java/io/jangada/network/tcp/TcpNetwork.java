@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -287,8 +288,9 @@ public final class TcpNetwork implements Network {
     private void link(PeerAddress peer, NetworkListener to) {
         var backoff = new Backoff(limits.times(),
                 new SplittableRandom(runtime.random().nextLong()));
-        var link = new PeerLink(peer, runtime.loops().next(), dialer, limits, to, backoff,
-                runtime.clock());
+        Acceptor accepting = Objects.requireNonNull(acceptor);
+        var link = new PeerLink(peer, runtime.loops().next(), dialer, limits, to,
+                () -> accepting.hears(peer.id()), backoff, runtime.clock());
         var more = copyOfLinks();
         more.put(peer.id(), link);
         links = more;

@@ -59,7 +59,7 @@ class DialerTest {
                 members.runtime().loops().next(),
                 new Dialer(new TcpIdentity(Members.CLUSTER, 1), limits, members.runtime(),
                         channels, TcpOptions.PLAIN, this::lookUp),
-                limits, heard, new Backoff(limits.times(), new Random(1)),
+                limits, heard, () -> false, new Backoff(limits.times(), new Random(1)),
                 InstantSource.system());
         link.open();
         return link;

@@ -50,7 +50,7 @@ class PeerLinkTest {
                 members.runtime().loops().next(),
                 new Dialer(new TcpIdentity(Members.CLUSTER, 1), LIMITS, members.runtime(),
                         channels, TcpOptions.PLAIN, Names.SYSTEM),
-                LIMITS, heard, new Backoff(LIMITS.times(), new Random(1)),
+                LIMITS, heard, () -> false, new Backoff(LIMITS.times(), new Random(1)),
                 InstantSource.system());
         link.open();
         peer = RawPeer.accept(server).welcome(2);

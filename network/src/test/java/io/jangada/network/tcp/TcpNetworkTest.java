@@ -63,6 +63,26 @@ class TcpNetworkTest {
         assertThat(stats.queued()).isEqualTo(PeerStats.Traffic.NONE);
     }
 
+    /* As if a proxy in front of the peer had stopped. */
+    @Test
+    void aPeerThatRefusesIsNotGoneWhileItsOwnConnectionsAreOpen() throws Exception {
+        Member one = members.start(1);
+        Member two = members.start(2);
+        two.network().addPeer(Members.peer(1, one.address()));
+        assertThat(RecordingListener.next(two.heard().connected)).isEqualTo(1);
+        Member proxy = members.start(2);
+        one.network().addPeer(Members.peer(2, proxy.address()));
+        assertThat(RecordingListener.next(one.heard().connected)).isEqualTo(2);
+
+        proxy.network().close();
+        await(() -> one.network().stats().getFirst().connection().lastFailure()
+                .contains("Connection refused"));
+        assertThat(one.heard().gone).isEmpty();
+
+        two.network().close();
+        assertThat(RecordingListener.next(one.heard().gone)).isEqualTo(2);
+    }
+
     @Test
     void everyKindArrivesInBothDirectionsOnNio() throws Exception {
         try (Members onNio = Members.onNio()) {
