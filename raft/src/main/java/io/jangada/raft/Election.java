@@ -12,8 +12,8 @@ final class Election {
     /** The reason for a campaign. */
     enum Cause {
         /**
-         * The member has not heard a leader for an election timeout, or the application asks for a
-         * campaign.
+         * The member has not heard a leader for an election timeout, its leader is gone, or the
+         * application asks for a campaign.
          */
         TIMEOUT,
         /**
@@ -180,6 +180,22 @@ final class Election {
     void traceInLease(VoteKind kind, long from, EntryId candidate) {
         raft.tracer().voteIgnoredInLease(kind, raft.log().last(), raft.vote(), from, candidate,
                 raft.term(), raft.config().electionTimeoutTicks() - elapsedTicks);
+    }
+
+    /** Answers a request for a pre-vote. Rivals for a {@link Succession} first settle who goes on. */
+    void handlePreVoteRequest(Message.PreVoteRequest request) {
+        long rival = request.from();
+        if (raft.succession().isCampaigning() && request.term() == raft.term() + 1) {
+            if (raft.succession().goesBefore(rival, request.last())) {
+                refuse(VoteKind.PRE_VOTE, rival, request.last());
+                // The rival ignored the first request if it still had the leader then.
+                raft.outbox().send(
+                        request(VoteKind.PRE_VOTE, rival, request.term(), Cause.TIMEOUT));
+                return;
+            }
+            raft.becomeFollower(raft.term(), 0);
+        }
+        handleRequest(VoteKind.PRE_VOTE, rival, request.term(), request.last());
     }
 
     /**

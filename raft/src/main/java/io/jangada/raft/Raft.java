@@ -29,6 +29,7 @@ final class Raft {
     private final ProgressTracker tracker;
     private final Outbox outbox;
     private final Election election;
+    private final Succession succession;
     private final Replicator replicator;
     private final MembershipChanges membership;
     private final TermRules termRules;
@@ -60,6 +61,7 @@ final class Raft {
         tracker = new ProgressTracker(config.maxInflightMessages(), config.maxInflightBytes());
         outbox = new Outbox(config.id());
         election = new Election(this);
+        succession = new Succession(this);
         replicator = new Replicator(this);
         membership = new MembershipChanges(this);
         termRules = new TermRules(this);
@@ -115,6 +117,10 @@ final class Raft {
 
     Election election() {
         return election;
+    }
+
+    Succession succession() {
+        return succession;
     }
 
     Replicator replicator() {
@@ -360,8 +366,7 @@ final class Raft {
             case Message.VoteRequest m -> election.handleRequest(VoteKind.VOTE, m.from(), m.term(),
                     m.last());
             case Message.VoteResponse m -> role.handleVote(VoteKind.VOTE, m.from(), m.granted());
-            case Message.PreVoteRequest m -> election.handleRequest(VoteKind.PRE_VOTE, m.from(),
-                    m.term(), m.last());
+            case Message.PreVoteRequest m -> election.handlePreVoteRequest(m);
             case Message.PreVoteResponse m -> role.handleVote(VoteKind.PRE_VOTE, m.from(),
                     m.granted());
             case Message.InstallSnapshot m -> {

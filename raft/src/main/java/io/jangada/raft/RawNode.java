@@ -1,5 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
+
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -15,6 +16,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.tracker.Progress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -230,6 +232,18 @@ public final class RawNode {
         raft.step(new LocalEvent.Unreachable(peer));
     }
 
+    /**
+     * Reports that the process of {@code peer} has ended. If the peer is the leader, this member
+     * asks for pre-votes at once. A wrong report is safe: it deposes the leader only if a majority
+     * gets one. Has no effect with lease reads, or without {@code preVote} and {@code checkQuorum}.
+     *
+     * @param precedence orders the IDs of members with equal logs; the first one should lead. It
+     *     must be the same on all members
+     */
+    public void reportGone(long peer, Comparator<Long> precedence) {
+        raft.succession().gone(peer, precedence);
+    }
+
     /** Reports the end of a snapshot's transfer to {@code peer}. */
     public void reportSnapshot(long peer, boolean delivered) {
         raft.step(new LocalEvent.SnapshotReport(peer, delivered));
@@ -404,6 +418,11 @@ public final class RawNode {
     /** The leader's ID; 0 if this member knows no leader. */
     public long leader() {
         return raft.leader();
+    }
+
+    /** This member's current term. */
+    public long term() {
+        return raft.term();
     }
 
     /** Whether the caller writes through {@link Ready#storageAppend}, and need not advance. */

@@ -15,6 +15,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Message;
+import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -201,6 +202,11 @@ public final class Node {
      */
     public void reportUnreachable(long peer) {
         step(new LocalEvent.Unreachable(peer));
+    }
+
+    /** Reports that the process of {@code peer} has ended: see {@link RawNode#reportGone}. */
+    public void reportGone(long peer, Comparator<Long> precedence) {
+        submit(Request.certain(core -> core.reportGone(peer, precedence), ignored -> {}));
     }
 
     /**
