@@ -17,7 +17,10 @@ public enum DropReason {
     UNCOMMITTED_LIMIT(true),
     /** The queue before the core, or the queue of reads or transfers, is full. */
     OVERLOADED(true),
-    /** The member that should answer the read is no longer the leader. */
+    /**
+     * The member that should answer the read is no longer the leader; or the log of a new leader
+     * lacks the proposal.
+     */
     LEADER_CHANGED(true),
     /**
      * The leader has not answered the read in time; the network may have lost the request or the

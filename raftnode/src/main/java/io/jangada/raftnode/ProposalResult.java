@@ -21,7 +21,7 @@ public sealed interface ProposalResult<R> {
     record Applied<R>(EntryId id, R result) implements ProposalResult<R> {}
 
     /**
-     * The command is certainly not in the log, and will not come into it.
+     * The command is certainly not committed, and never will be.
      *
      * @param reason why
      * @param retry whether the same proposal may succeed later on this member

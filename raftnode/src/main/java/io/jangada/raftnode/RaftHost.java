@@ -555,6 +555,11 @@ public final class RaftHost implements AutoCloseable {
         }
 
         @Override
+        public void gone(long peer) {
+            groups.values().forEach(node -> node.inbox().gone(peer));
+        }
+
+        @Override
         public Optional<Bytes> roster(long group) {
             RaftNode<?> node = groups.get(group);
             return node == null

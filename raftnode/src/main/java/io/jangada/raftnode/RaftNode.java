@@ -23,6 +23,7 @@ import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
+import io.jangada.raftnode.apply.LostProposals;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.Introductions;
@@ -85,6 +86,8 @@ public final class RaftNode<R> {
     private final GroupParts parts;
     private final Ticker ticker;
     private final GroupClock clock;
+    /** For the node loop; other threads use {@link #node}. */
+    private final RawNode core;
     private final Node node;
     private final GroupLog log;
     private final Outbox outbox;
@@ -128,12 +131,12 @@ public final class RaftNode<R> {
                 new GuardedLoop(host.applyLoop(), stopped::get, this::fail), this::fail);
         ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
                 this::ticked);
-        proposer = new Proposer<>(parts, ticker, stopped::get);
+        proposer = new Proposer<>(parts, this::coreTerm, ticker, stopped::get);
         forwarded = new Forwarded(config.group(), host.memberId(), host.network(), parts.nodeLoop(),
                 proposer.commands(), proposer.changes());
         /* After a stop, the node still has to answer the calls that wait in it. */
         front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
-        RawNode core = new RawNode(parts.coreConfig(applied.index(),
+        core = new RawNode(parts.coreConfig(applied.index(),
                 new ChangeEndings.Refusals(parts, proposer.changes())));
         // First of all, because messages from peers may arrive before {@link #begin}.
         core.step(new LocalEvent.Abstain(true));
@@ -158,12 +161,14 @@ public final class RaftNode<R> {
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
                 || machine instanceof SessionStateMachine<?>;
         outbox = new Outbox(parts);
+        LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
+                List.of(proposer.commands(), proposer.changes()));
         applier = new EntryApplier<>(machine, parts.applyLoop(), config.limits(), applied.index(),
                 skipped,
                 new ApplyAnswers<>(parts, votingGroup, node, proposer.commands(),
-                        proposer.changes()),
+                        proposer.changes(), lost),
                 parts.timeline());
-        inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, applier, stopped::get);
+        inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, lost, applier, stopped::get);
         LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
         fullDisks = new FullDisks(parts, handOver, node::step, isFull,
@@ -338,7 +343,8 @@ public final class RaftNode<R> {
      * and on a survivor after the loss of a majority: it needs no leader and no other member. The group goes on meanwhile, unchanged.
      *
      * <p>The file has the state and all later entries of the log, even those that this member does not know to be committed. So it has each
-     * acknowledged write that this member has stored. It may also have writes whose outcome was unknown, but no refused ones.
+     * acknowledged write that this member has stored. It may also have writes whose outcome was unknown. It has no refused ones,
+     * unless this member was cut off together with a leader that was replaced, and has heard of no new one.
      *
      * @param file on the host's {@linkplain RaftHostBuilder#disk disk}. It appears, or is replaced, once it is complete and durable. Do not
      *     export to one file twice at the same time
@@ -436,6 +442,10 @@ public final class RaftNode<R> {
         membership.look();
         proposer.expire(now);
         versions.look();
+    }
+
+    private long coreTerm() {
+        return core.term();
     }
 
     private void lookForFirstElection(long now) {
@@ -541,8 +551,8 @@ public final class RaftNode<R> {
      */
     private CompletableFuture<Boolean> wasRemoved(long peer) {
         return readIndex().thenCompose(read -> read instanceof ReadResult.Ready
-                ? node.fullStatus().thenApply(core -> !GroupPeers
-                        .ids(core.config().toConfState()).contains(peer))
+                ? node.fullStatus().thenApply(status -> !GroupPeers
+                        .ids(status.config().toConfState()).contains(peer))
                 : CompletableFuture.completedFuture(false));
     }
 

@@ -52,14 +52,20 @@ public final class VirtualMember {
     /** Starts the member as the first of {@code members}. The others do not run, so there is no leader. */
     public LocalMember startAmong(List<Long> members, MvccStore store,
             StateMachine<ApplyResult> machine) throws Exception {
-        RaftHost host = RaftHost.builder(1, 1, Path.of("/member")).disk(new MemoryDisk())
+        return startOn(new LoopbackHub(), 1, members, store, machine);
+    }
+
+    /** Starts the member {@code id} of {@code members}. All members that run on {@code hub} share the virtual time. */
+    public LocalMember startOn(LoopbackHub hub, long id, List<Long> members, MvccStore store,
+            StateMachine<ApplyResult> machine) throws Exception {
+        RaftHost host = RaftHost.builder(1, id, Path.of("/member")).disk(new MemoryDisk())
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
-                .network(new LoopbackHub().join(1, loop("wires"))).loops(loops)
-                .random(new SplittableRandom(1)).open();
-        return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).build(), 1, 1, store,
+                .network(hub.join(id, loop("wires"))).loops(loops)
+                .random(new SplittableRandom(id)).open();
+        return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).build(), 1, id, store,
                 host.start(GroupConfig
                         .builder(1, GroupStart.NEW,
-                                members.stream().map(id -> new Member(id, List.of())).toList())
+                                members.stream().map(one -> new Member(one, List.of())).toList())
                         .limits(GroupLimits.DEFAULT.withProposalBytesMax(RECORD_BYTES_MAX / 2))
                         .build(), machine),
                 loop, loops.clock(), loops.background());

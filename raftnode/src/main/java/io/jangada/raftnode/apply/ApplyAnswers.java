@@ -32,11 +32,13 @@ import java.util.concurrent.CompletableFuture;
  * @param node changes its configuration, and learns what is applied
  * @param proposals this member's proposals
  * @param changes this member's changes of membership
+ * @param lost ends the proposals that a later term has passed
  * @param <R> the result of a command
  */
 public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node node,
         PendingProposals<ProposalResult<R>> proposals,
-        PendingProposals<MembershipResult> changes) implements EntryApplier.Listener<R> {
+        PendingProposals<MembershipResult> changes,
+        LostProposals lost) implements EntryApplier.Listener<R> {
 
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
     /** About the memory that an entry takes beyond its encoded size. */
@@ -95,6 +97,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
             long bytes = 0;
             for (StorageApply apply : applies) {
                 node.step(apply.done());
+                lost.applied(apply.entries().getLast().term());
                 bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
             }
             parts.storage().pack(index);
@@ -104,12 +107,17 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
 
     @Override
     public void restored(AppliedState at) {
+        parts.nodeLoop().execute(() -> {
+            lost.unseenTo(at.index());
+            lost.applied(at.last().term());
+        });
         parts.standing().tell(one -> one.restored(at));
         parts.standing().tell(one -> one.membershipChanged(at.confState(), Optional.empty()));
     }
 
     @Override
     public void skipped(EntryId id) {
+        parts.nodeLoop().execute(() -> lost.unseenTo(id.index()));
         LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + parts.config().group()
                 + " member=" + Long.toHexString(parts.memberId()) + " index=" + id.index()
                 + " term=" + id.term());

@@ -10,6 +10,8 @@ import io.jangada.raft.node.Proposal;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.loops.Interrupts;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * This member's proposals, or its changes of membership, that have no result yet, by sequence
  * number. Each gets exactly one result: from the caller that removes it from the map.
  *
- * <p>Once the core has a proposal, its result is unknown until the proposal is applied, even if the
- * leader changes. So this class never repeats a proposal; after its timeout, the proposal ends as
- * unknown.
+ * <p>Once the core has a proposal, its result is unknown until the log shows it, even if the leader
+ * changes: see {@link LostProposals}. So this class never repeats a proposal; after its timeout,
+ * the proposal ends as unknown.
  *
  * <p>Thread-safe.
  *
@@ -44,9 +46,12 @@ public final class PendingProposals<T> {
     final class Pending extends Proposal implements SequenceMap.Numbered {
         private final long sequence;
         private final CompletableFuture<T> future;
-        private final long deadlineTick;
-        /** Whether the core has taken the proposal, so that its result is unknown. Node loop. */
-        private boolean atCore;
+        /** The node loop may lower it. */
+        private long deadlineTick;
+        /** The term in which the core took the proposal; 0 before that. Node loop. */
+        private long term;
+        /** Its index, if this member has appended it as the leader; otherwise 0. Node loop. */
+        private long index;
         /**
          * Written by the thread that ends the proposal. Before the core has the proposal, only the
          * node loop may end it.
@@ -82,11 +87,42 @@ public final class PendingProposals<T> {
         @Override
         protected void proposed(ProposeOutcome outcome) {
             switch (outcome) {
-                case ProposeOutcome.Appended(EntryId ignored) -> atCore = true;
-                case ProposeOutcome.Forwarded(long ignored) -> atCore = true;
+                case ProposeOutcome.Appended(EntryId id) -> {
+                    term = id.term();
+                    index = id.index();
+                }
+                case ProposeOutcome.Forwarded(long ignored) -> term = coreTerm.getAsLong();
                 case ProposeOutcome.Dropped(DropReason reason, long known) ->
                     PendingProposals.this.end(sequence, endings.refused(reason, known));
             }
+        }
+
+        long term() {
+            return term;
+        }
+
+        long index() {
+            return index;
+        }
+
+        boolean isForwarded() {
+            return term != 0 && index == 0;
+        }
+
+        void refuse(DropReason reason) {
+            PendingProposals.this.refuse(sequence, reason);
+        }
+
+        /** Ends the proposal as unknown. */
+        void giveUp() {
+            PendingProposals.this.end(sequence,
+                    endings.unknown(UnknownCause.TIMED_OUT, leader.getAsLong()));
+        }
+
+        /** Lets the proposal time out at {@code tick} at the latest. */
+        void expireBy(long tick) {
+            deadlineTick = Math.min(deadlineTick, tick);
+            firstDeadlineTick = Math.min(firstDeadlineTick, tick);
         }
 
         private void end(T ending) {
@@ -102,6 +138,7 @@ public final class PendingProposals<T> {
     private final int countMax;
     private final Endings<T> endings;
     private final LongSupplier leader;
+    private final LongSupplier coreTerm;
     /** No proposal times out before this tick. Node loop. */
     private long firstDeadlineTick;
 
@@ -111,13 +148,15 @@ public final class PendingProposals<T> {
      * @param firstSequence a random number, so that an earlier run of this member has not used
      *     the same numbers
      * @param leader returns the current leader's ID
+     * @param coreTerm returns the core's term, on the node loop
      */
     public PendingProposals(long firstSequence, int countMax, Endings<T> endings,
-            LongSupplier leader) {
+            LongSupplier leader, LongSupplier coreTerm) {
         sequence = new AtomicLong(firstSequence);
         this.countMax = countMax;
         this.endings = endings;
         this.leader = leader;
+        this.coreTerm = coreTerm;
     }
 
     public long nextSequence() {
@@ -176,13 +215,18 @@ public final class PendingProposals<T> {
     }
 
     /**
-     * Ends the proposal {@code sequence} as refused: it is certainly not in the log, and will not
-     * come into it.
+     * Ends the proposal {@code sequence} as refused: it will never be committed.
      */
     void refuse(long sequence, DropReason reason) {
         if (pending.get(sequence) != null) {
             end(sequence, endings.refused(reason, leader.getAsLong()));
         }
+    }
+
+    /** The proposals that the core took before {@code term}, in their order. Node loop. */
+    List<Pending> takenBefore(long term) {
+        return Arrays.stream(pending.sequences()).mapToObj(pending::get)
+                .filter(one -> one != null && one.term != 0 && one.term < term).toList();
     }
 
     /**
@@ -200,12 +244,12 @@ public final class PendingProposals<T> {
             if (waiting == null) {
                 continue;
             }
-            if (waiting.deadlineTick <= nowTick) {
-                end(one, waiting.atCore
-                        ? endings.unknown(UnknownCause.TIMED_OUT, leader.getAsLong())
-                        : endings.refused(DropReason.NO_LEADER, leader.getAsLong()));
-            } else {
+            if (waiting.deadlineTick > nowTick) {
                 first = Math.min(first, waiting.deadlineTick);
+            } else if (waiting.term == 0) {
+                waiting.refuse(DropReason.NO_LEADER);
+            } else {
+                waiting.giveUp();
             }
         }
         firstDeadlineTick = first == Long.MAX_VALUE ? nowTick : first;

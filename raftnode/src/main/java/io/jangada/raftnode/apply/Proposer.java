@@ -17,6 +17,7 @@ import io.jangada.raftnode.loops.Ticker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Numbers this member's commands and changes of membership, and gives them to the node. {@link ApplyAnswers} completes their futures.
@@ -32,16 +33,18 @@ public final class Proposer<R> {
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
 
-    public Proposer(GroupParts parts, Ticker ticker, BooleanSupplier isStopped) {
+    /** @param coreTerm returns the core's term, on the node loop */
+    public Proposer(GroupParts parts, LongSupplier coreTerm, Ticker ticker,
+            BooleanSupplier isStopped) {
         this.parts = parts;
         this.ticker = ticker;
         this.isStopped = isStopped;
         timeoutTicks = ticker.in(parts.config().proposalTimeout().toNanos());
         int countMax = parts.config().limits().pendingProposalsMax();
         commands = new PendingProposals<>(parts.host().random().nextLong(), countMax,
-                new ProposalEndings<>(), parts.standing()::leader);
+                new ProposalEndings<>(), parts.standing()::leader, coreTerm);
         changes = new PendingProposals<>(parts.host().random().nextLong(), countMax,
-                new ChangeEndings(), parts.standing()::leader);
+                new ChangeEndings(), parts.standing()::leader, coreTerm);
     }
 
     /**

@@ -96,7 +96,7 @@ public final class FirstElection {
      * groups it is random, but the same on all members, so that the groups of a few hosts have
      * different leaders.
      */
-    static Comparator<Long> precedence(long group) {
+    public static Comparator<Long> precedence(long group) {
         return group == 1
                 ? Long::compareUnsigned
                 : Comparator.comparingLong(

@@ -13,9 +13,11 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
+import io.jangada.raftnode.apply.LostProposals;
 import io.jangada.raftnode.apply.RefusalNote;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.leadership.FirstElection;
 import io.jangada.raftnode.recovery.VotingGroup;
 import java.io.IOException;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class Inbox {
     private final VotingGroup votingGroup;
     private final Outbox outbox;
     private final Forwarded forwarded;
+    private final LostProposals lost;
     private final EntryApplier<?> applier;
     private final BooleanSupplier stopped;
 
@@ -39,13 +42,14 @@ public final class Inbox {
      * @param stopped whether the group has stopped
      */
     public Inbox(GroupParts parts, Node node, VotingGroup votingGroup, Outbox outbox,
-            Forwarded forwarded,
+            Forwarded forwarded, LostProposals lost,
             EntryApplier<?> applier, BooleanSupplier stopped) {
         this.parts = parts;
         this.node = node;
         this.votingGroup = votingGroup;
         this.outbox = outbox;
         this.forwarded = forwarded;
+        this.lost = lost;
         this.applier = applier;
         this.stopped = stopped;
     }
@@ -89,10 +93,16 @@ public final class Inbox {
         node.step(new LocalEvent.Unreachable(peer));
     }
 
+    /** Notes that the process of {@code peer} has ended. If it led, this member looks for a successor. */
+    public void gone(long peer) {
+        parts.nodeLoop().execute(() -> lost.gone(peer));
+        node.reportGone(peer, FirstElection.precedence(parts.config().group()));
+    }
+
     /** Ends the proposals in {@code message}, which was certainly not sent. */
     public void notSent(Message message) {
-        if (message instanceof Message.Propose lost) {
-            parts.nodeLoop().execute(() -> forwarded.refuse(lost));
+        if (message instanceof Message.Propose unsent) {
+            parts.nodeLoop().execute(() -> forwarded.refuse(unsent));
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingProposalsTest {
     private final PendingProposals<ProposalResult<String>> pending = new PendingProposals<>(0, 10,
-            new ProposalEndings<>(), () -> 1);
+            new ProposalEndings<>(), () -> 1, () -> 1);
 
     /** One that waits, and its future. */
     private final class Waiting {

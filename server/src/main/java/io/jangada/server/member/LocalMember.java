@@ -64,6 +64,10 @@ public final class LocalMember {
     private final LongAdder slowReadIndexes = new LongAdder();
     private final AtomicInteger waiting = new AtomicInteger();
 
+    /** A request on its way into the log; {@code term} is the one in which it arrived. */
+    private record Proposal(Bytes command, long term, long deadlineNanos, Caller caller,
+            RequestTrace notes) {}
+
     /** Receives the outcome of a proposal. A loop calls one of the methods, once; they must not block it. */
     public interface Answer {
         /** The request was applied; see {@link ApplyResult.Done}. */
@@ -219,7 +223,9 @@ public final class LocalMember {
         if (notes != RequestTrace.NONE) {
             notes.begin(Way.PROPOSAL, caller.user(), Moment.here(now));
         }
-        propose(Bytes.wrap(encoded), answer, now + patienceNanos, caller, notes);
+        propose(new Proposal(Bytes.wrap(encoded), status.term(), now + patienceNanos, caller,
+                notes),
+                answer);
     }
 
     /**
@@ -230,12 +236,12 @@ public final class LocalMember {
                 || request.hasCompaction();
     }
 
-    private void propose(Bytes command, Answer answer, long deadlineNanos, Caller caller,
-            RequestTrace notes) {
-        var ignored = node.propose(command).whenComplete((result, failure) -> {
-            RequestTrace taken = notes == RequestTrace.NONE
-                    ? lateNotes(Way.PROPOSAL, caller, deadlineNanos - patienceNanos)
-                    : notes;
+    private void propose(Proposal proposal, Answer answer) {
+        var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
+            long deadlineNanos = proposal.deadlineNanos();
+            RequestTrace taken = proposal.notes() == RequestTrace.NONE
+                    ? lateNotes(Way.PROPOSAL, proposal.caller(), deadlineNanos - patienceNanos)
+                    : proposal.notes();
             Answer noted = taken == RequestTrace.NONE
                     ? answer
                     : NotedAnswer.of(answer, taken, result, clock.nanos());
@@ -251,12 +257,12 @@ public final class LocalMember {
                         Answer once = InTime.of(answer, loop, deadlineNanos - clock.nanos());
                         loop.schedule(() -> {
                             waiting.decrementAndGet();
-                            propose(command, once, deadlineNanos, caller, notes);
+                            propose(proposal, once);
                         }, RETRY_NANOS);
                     }
                 }
                 case ProposalResult.Unknown<ApplyResult> unknown ->
-                    noted.failed(unknown(unknown));
+                    noted.failed(unknown(unknown.cause(), proposal.term()));
             }
         });
     }
@@ -279,16 +285,20 @@ public final class LocalMember {
         }
     }
 
-    private static EtcdError unknown(ProposalResult.Unknown<ApplyResult> unknown) {
-        if (unknown.cause() == UnknownCause.STOPPED) {
+    /* The error for an unknown outcome of a request that began in {@code term} (etcd: parseProposeCtxErr). */
+    private EtcdError unknown(UnknownCause cause, long term) {
+        if (cause == UnknownCause.STOPPED) {
             return EtcdError.STOPPED;
         }
-        return unknown.leader() == 0 ? EtcdError.TIMEOUT_LEADER_FAIL : EtcdError.TIMEOUT;
+        RaftStatus now = node.status();
+        return now.leader() == 0 || now.term() != term
+                ? EtcdError.TIMEOUT_LEADER_FAIL
+                : EtcdError.TIMEOUT;
     }
 
-    /* Proposes a request again only if it is certainly not in the log (law 11). */
+    /* Proposes a request again only if it will never be committed (law 11). */
     private boolean mayWait(DropReason reason, Answer answer, long deadlineNanos) {
-        boolean waits = reason == DropReason.NO_LEADER
+        boolean waits = reason == DropReason.NO_LEADER || reason == DropReason.LEADER_CHANGED
                 || reason == DropReason.TRANSFER_IN_PROGRESS;
         if (!waits) {
             answer.failed(error(reason));

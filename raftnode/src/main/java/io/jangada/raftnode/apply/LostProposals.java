@@ -1,0 +1,70 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.apply;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raft.RawNode;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Ends this member's proposals that were lost with their leader. Belongs to the node loop.
+ *
+ * <p>The terms of a log never fall. So once this member has applied an entry of a later term, it
+ * has seen all entries of earlier terms that will ever be committed.
+ * <ul>
+ * <li>A proposal that this member appended as the leader is then certainly lost, and ends as
+ * refused. If a snapshot has taken the place of its index, it ends as unknown.
+ * <li>A forwarded proposal has no term, so the old leader can still pass it on to the new one. It
+ * gets an election timeout for that, or no time if the leader's process ended while it led. Then it
+ * ends as unknown.
+ * </ul>
+ */
+public final class LostProposals {
+    private final RawNode core;
+    private final LongSupplier nowTick;
+    private final int electionTimeoutTicks;
+    private final List<PendingProposals<?>> all;
+    private long appliedTerm;
+    /** The state machine has not seen each entry up to this index. */
+    private long unseenIndex;
+    /** The last term whose leader's process ended while it led. */
+    private long goneTerm;
+
+    public LostProposals(RawNode core, LongSupplier nowTick, int electionTimeoutTicks,
+            List<PendingProposals<?>> all) {
+        this.core = core;
+        this.nowTick = nowTick;
+        this.electionTimeoutTicks = electionTimeoutTicks;
+        this.all = all;
+    }
+
+    /** Notes that the process of {@code peer} has ended. Called before the core hears of it. */
+    public void gone(long peer) {
+        if (peer == core.leader()) {
+            goneTerm = core.term();
+        }
+    }
+
+    /** Notes that the state machine passes {@code index} without seeing each entry up to it. */
+    void unseenTo(long index) {
+        unseenIndex = index;
+    }
+
+    /** Notes that an entry of {@code term} is applied. */
+    void applied(long term) {
+        if (term > appliedTerm) {
+            appliedTerm = term;
+            all.forEach(proposals -> proposals.takenBefore(term).forEach(this::end));
+        }
+    }
+
+    private void end(PendingProposals<?>.Pending lost) {
+        if (lost.index() > unseenIndex) {
+            lost.refuse(DropReason.LEADER_CHANGED);
+        } else if (lost.isForwarded() && lost.term() != goneTerm) {
+            lost.expireBy(nowTick.getAsLong() + electionTimeoutTicks);
+        } else {
+            lost.giveUp();
+        }
+    }
+}
