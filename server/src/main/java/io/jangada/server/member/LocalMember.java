@@ -285,7 +285,7 @@ public final class LocalMember {
         }
     }
 
-    /* The error for an unknown outcome of a request that began in {@code term} (etcd: parseProposeCtxErr). */
+    /** The error for an unknown outcome of a request that began in {@code term} (etcd: parseProposeCtxErr). */
     private EtcdError unknown(UnknownCause cause, long term) {
         if (cause == UnknownCause.STOPPED) {
             return EtcdError.STOPPED;
