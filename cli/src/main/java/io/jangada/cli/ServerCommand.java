@@ -14,6 +14,7 @@ import io.jangada.server.config.FlagSyntaxException;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TracingConfig;
 import io.jangada.server.trace.Sampler;
@@ -94,6 +95,7 @@ final class ServerCommand implements Callable<Integer> {
             throws ConfigException, StartException, InterruptedException {
         LogFlags log = LogFlags.of(flags);
         ServerConfig config = ServerFlags.config(flags);
+        ServerOptions options = ServerOptions.of(flags);
         Optional<TracingConfig> tracing = TracingConfig.of(flags);
         log.configure();
         disableNameCache();
@@ -104,7 +106,7 @@ final class ServerCommand implements Callable<Integer> {
         if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
             ForcedCluster.begin(config);
         }
-        server = started(config);
+        server = started(config, options);
         logStart(config);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         OldGeneration.collectWhenDoubled();
@@ -121,7 +123,7 @@ final class ServerCommand implements Callable<Integer> {
                     throw new IllegalStateException("the member stopped: " + why.getMessage(),
                             why);
                 }
-                server = startAgain(config, restarts);
+                server = startAgain(config, options, restarts);
             }
         }
     }
@@ -140,8 +142,8 @@ final class ServerCommand implements Callable<Integer> {
                 "write-only");
     }
 
-    private EtcdServer started(ServerConfig config) throws StartException {
-        EtcdServer started = EtcdServer.startTraced(config,
+    private EtcdServer started(ServerConfig config, ServerOptions options) throws StartException {
+        EtcdServer started = EtcdServer.startTraced(config, options,
                 Objects.requireNonNullElse(collector, Sampler.NONE));
         String systemd = System.getenv().getOrDefault(SystemdNotice.VARIABLE, "");
         CompletableFuture<?> unusedEnd = started.ready()
@@ -150,14 +152,14 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /* A failed disk may also prevent the restart. So the member tries again, unless the reason is permanent. */
-    private EtcdServer startAgain(ServerConfig config, Restarts restarts)
+    private EtcdServer startAgain(ServerConfig config, ServerOptions options, Restarts restarts)
             throws StartException, InterruptedException {
         while (true) {
             Duration pause = restarts.pause();
             LOGGER.warn("the member starts again pause={}s", pause.toSeconds());
             Thread.sleep(pause);
             try {
-                return started(config);
+                return started(config, options);
             } catch (StartException refused) {
                 if (!DiskFailedException.mayPass(refused)) {
                     failed = true;

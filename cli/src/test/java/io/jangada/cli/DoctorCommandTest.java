@@ -51,6 +51,12 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aBadLimitForTheLogIsAProblem() throws IOException {
+        assertThat(problems(doctorServer("--max-wal-bytes=-1"))).singleElement().asString()
+                .contains("--max-wal-bytes is -1, below 0");
+    }
+
+    @Test
     void aRunningMemberIsSoundAndHoldsItsDirectoryAndPorts() throws Exception {
         try (ServerHere server = new ServerHere(folder)) {
             assertThat(server.output("doctor")).containsSubsequence("1 of 1 answer", "m1 leads",

@@ -41,6 +41,7 @@ import io.jangada.server.cluster.VoterPromotion;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.console.Console;
 import io.jangada.server.corruption.CorruptionChecker;
@@ -103,6 +104,7 @@ public final class EtcdServer implements AutoCloseable {
     private static final long MEMBER_LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final ServerConfig config;
+    private final ServerOptions options;
     private final UnaryOperator<Network> wires;
     private final Sampler sampler;
     private final GatedRegistry registry = new GatedRegistry();
@@ -134,8 +136,10 @@ public final class EtcdServer implements AutoCloseable {
     /** The starting thread writes it once; the Netty loops read it. */
     private volatile @Nullable LocalMember member;
 
-    private EtcdServer(ServerConfig config, UnaryOperator<Network> wires, Sampler sampler) {
+    private EtcdServer(ServerConfig config, ServerOptions options, UnaryOperator<Network> wires,
+            Sampler sampler) {
         this.config = config;
+        this.options = options;
         this.wires = wires;
         this.sampler = sampler;
         this.metrics = new ServerMetrics(config.http().extensiveMetrics());
@@ -169,7 +173,17 @@ public final class EtcdServer implements AutoCloseable {
      *     member makes for itself
      */
     public static EtcdServer start(ServerConfig config) throws StartException {
-        return start(config, UnaryOperator.identity());
+        return start(config, ServerOptions.DEFAULT);
+    }
+
+    /**
+     * Starts a member with other options than the defaults.
+     *
+     * @throws StartException as {@link #start(ServerConfig)}
+     */
+    public static EtcdServer start(ServerConfig config, ServerOptions options)
+            throws StartException {
+        return startTraced(config, options, Sampler.NONE);
     }
 
     /**
@@ -180,7 +194,7 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer start(ServerConfig config, UnaryOperator<Network> wires)
             throws StartException {
-        return started(new EtcdServer(config, wires, Sampler.NONE));
+        return started(new EtcdServer(config, ServerOptions.DEFAULT, wires, Sampler.NONE));
     }
 
     /**
@@ -191,7 +205,17 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer startTraced(ServerConfig config, Sampler sampler)
             throws StartException {
-        return started(new EtcdServer(config, UnaryOperator.identity(), sampler));
+        return startTraced(config, ServerOptions.DEFAULT, sampler);
+    }
+
+    /**
+     * Starts a member with distributed tracing, and with other options than the defaults.
+     *
+     * @throws StartException as {@link #start(ServerConfig)}
+     */
+    public static EtcdServer startTraced(ServerConfig config, ServerOptions options,
+            Sampler sampler) throws StartException {
+        return started(new EtcdServer(config, options, UnaryOperator.identity(), sampler));
     }
 
     private static EtcdServer started(EtcdServer server) throws StartException {
@@ -279,7 +303,7 @@ public final class EtcdServer implements AutoCloseable {
                 .builder(identity.clusterId(), identity.memberId(), directory)
                 .network(wires.apply(peers(data)))
                 .walDirectory(config.walDir()).loops(loops).metrics(metrics.raft())
-                .tracing(true)
+                .logDiskBytesMax(options.walBytesMax()).tracing(true)
                 .version(Applier.VERSION));
         own(host);
         WatchHub hub = WatchHub.attach(store, watchLoop, WatchLimits.DEFAULT);

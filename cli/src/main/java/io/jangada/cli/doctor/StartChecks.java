@@ -7,6 +7,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.TracingConfig;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -37,7 +38,8 @@ public final class StartChecks {
     public static Findings run(FlagValues flags, InstantSource clock) {
         try {
             StartChecks checks = new StartChecks(ServerFlags.config(flags), clock);
-            var ignored = TracingConfig.of(flags);
+            var unusedOptions = ServerOptions.of(flags);
+            var unusedTracing = TracingConfig.of(flags);
             checks.flags(flags);
             return checks.machine();
         } catch (ConfigException invalid) {

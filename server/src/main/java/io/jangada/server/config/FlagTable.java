@@ -27,7 +27,7 @@ public final class FlagTable {
             listen-client-urls | urls | http://localhost:2379 | used | Where clients connect: gRPC, and HTTP without --listen-client-http-urls.
             listen-client-http-urls | urls | | used | Where clients connect by HTTP; --listen-client-urls then serves gRPC only.
             max-snapshots | unsigned | 5 | ignored | deprecated by etcd; the member deletes old snapshots
-            max-wals | unsigned | 5 | ignored | the member deletes log files behind a durable snapshot
+            max-wals | unsigned | 5 | ignored | the member deletes log files behind a durable snapshot; see --max-wal-bytes
             memory-mlock | bool | false | ignored | the database is not mapped into memory
             quota-backend-bytes | number | 0 | used | Size of the database above which writes are refused; 0 for 2 GiB, below 0 for no quota.
             backend-bbolt-freelist-type | string | map | ignored | the database is RocksDB
@@ -131,7 +131,7 @@ public final class FlagTable {
             max-learners | number | 1 | used | Learners in the cluster.
             compaction-sleep-interval | duration | 0s | used | Pause between two steps of a compaction; 0 for 10 ms.
             downgrade-check-time | duration | 5s | ignored | there are no downgrades
-            snapshot-catchup-entries | unsigned | 5000 | used | Entries that stay in the log for slow followers. From 5000 on, the leader keeps up to 1 GiB more on its disk while a follower needs it.
+            snapshot-catchup-entries | unsigned | 5000 | used | Entries that stay in the log for slow followers. From 5000 on, the leader keeps more on its disk while a follower needs them, up to --max-wal-bytes.
             # Unsafe features
             force-new-cluster | bool | false | used | Makes this member the only one of a new cluster, with its data and its IDs. Each start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | the log is always forced to disk
@@ -145,6 +145,7 @@ public final class FlagTable {
             max-stream-resets | number | 0 | used | Calls that a client may cancel in 30 s before its connection is closed; 0 for no limit, as in etcd.
             rate-limit-per-user | number | 0 | used | Requests a second of each user; 0 for no limit.
             rate-limit-methods | string | | used | Requests a second for each method, as Range=1000,Put=500.
+            max-wal-bytes | number | 1073741824 | used | Size up to which the write-ahead log keeps entries for members that lag; beyond it, they get a snapshot. Up to three files of 64 MiB come on top, also with 0.
             corrupt-member-rebuild | bool | false | used | A member whose data differs from a majority's replaces its data by theirs, and keeps its own aside.
             # Of earlier versions of etcd
             initial-corrupt-check | bool | false | used | Compares the data with other members at the start; a member that differs does not start.

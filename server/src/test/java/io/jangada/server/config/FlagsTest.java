@@ -65,8 +65,8 @@ class FlagsTest {
     @Test
     void tableContainsAllFlagsOfEtcd() {
         assertThat(FlagTable.all()).as(
-                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 10 of Jangada")
-                .hasSize(145).containsKeys("name", "unsafe-no-fsync", "vv")
+                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 11 of Jangada")
+                .hasSize(146).containsKeys("name", "unsafe-no-fsync", "vv")
                 .doesNotContainKeys("discovery", "discovery-proxy");
         for (Flag flag : flags()) {
             assertThat(flag.text()).as(flag.name()).isNotBlank();
@@ -260,6 +260,26 @@ class FlagsTest {
         assertBroken("--max-stream-resets is -1, below 0", "--max-stream-resets=-1");
         assertBroken("--rate-limit-per-user is -1, below 0", "--rate-limit-per-user=-1");
         assertBroken("--rate-limit-methods: Put is 0, below 1", "--rate-limit-methods=Put=0");
+    }
+
+    @Test
+    void walLimitComesFromAFlagAVariableOrTheFile() throws Exception {
+        Path file = Files.writeString(folder.resolve("etcd.yaml"), "max-wal-bytes: 8589934592\n");
+        for (FlagValues given : List.of(values("--max-wal-bytes=8589934592"),
+                values("--config-file=" + file), FlagValues.of(FlagArguments.parse(List.of()),
+                        Map.of("JANGADA_MAX_WAL_BYTES", "8589934592")))) {
+            assertThat(ServerOptions.of(given).walBytesMax()).isEqualTo(8L << 30);
+        }
+        assertThat(ServerOptions.of(values()).walBytesMax())
+                .isEqualTo(ServerOptions.DEFAULT.walBytesMax());
+    }
+
+    @Test
+    void badWalLimitIsReportedWithItsValue() {
+        assertThatThrownBy(() -> ServerOptions.of(values("--max-wal-bytes=-1")))
+                .isInstanceOf(ConfigException.class).hasMessage("--max-wal-bytes is -1, below 0");
+        assertThatThrownBy(() -> values("--max-wal-bytes=2GiB"))
+                .hasMessageContainingAll("max-wal-bytes", "2GiB");
     }
 
     /** Some documentation recommends more than the possible maximum, and etcd accepts it. */
