@@ -31,6 +31,7 @@ import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.SlowDisk;
+import io.jangada.raftnode.leadership.ApplyLag;
 import io.jangada.raftnode.leadership.FirstElection;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.leadership.Transfers;
@@ -97,6 +98,7 @@ public final class RaftNode<R> {
     private final LocalReads reads;
     private final Transfers transfers = new Transfers();
     private final HandOver handOver;
+    private final ApplyLag applyLag;
     private final FullDisks fullDisks;
     private final FirstElection firstElection;
     private final VotingGroup votingGroup;
@@ -137,7 +139,7 @@ public final class RaftNode<R> {
         /* After a stop, the node still has to answer the calls that wait in it. */
         front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
         core = new RawNode(parts.coreConfig(applied.index(),
-                new ChangeEndings.Refusals(parts, proposer.changes())));
+                new ChangeEndings.Refusals(parts, proposer.changes(), this::refusedAtLimit)));
         // First of all, because messages from peers may arrive before {@link #begin}.
         core.step(new LocalEvent.Abstain(true));
         clock = new GroupClock(host.loops().clock());
@@ -171,6 +173,7 @@ public final class RaftNode<R> {
         inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, lost, applier, stopped::get);
         LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
+        applyLag = new ApplyLag(standing, ticker, handOver, introductions::keepsUp);
         fullDisks = new FullDisks(parts, handOver, node::step, isFull,
                 introductions::roomChanged);
         log = new GroupLog(parts, node, applier, fullDisks);
@@ -434,6 +437,7 @@ public final class RaftNode<R> {
         reads.tick(now);
         transfers.tick(now, leader);
         handOver.look();
+        applyLag.look(now, node.status());
         log.tick(now);
         fullDisks.look();
         slowDisk.look();
@@ -446,6 +450,10 @@ public final class RaftNode<R> {
 
     private long coreTerm() {
         return core.term();
+    }
+
+    private void refusedAtLimit() {
+        applyLag.refused();
     }
 
     private void lookForFirstElection(long now) {

@@ -81,7 +81,7 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new HostNote.Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()),
-                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of())).encode();
+                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of()), true).encode();
     }
 
     private static Bytes reply(Run known, boolean isAlive, long group) {

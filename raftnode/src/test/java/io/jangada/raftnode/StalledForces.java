@@ -6,18 +6,20 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
  * Disks whose forces take virtual time: the WAL loop that forces waits, and all other loops go on meanwhile. They
- * run within the force, and what is for the loop that waits is kept until it has ended.
+ * run within the force, and what is for the loop that waits is kept until it has ended. A test can also stall an apply loop.
  */
 final class StalledForces implements EventLoops {
     private static final String WAL = "wal-";
 
     private final VirtualEventLoops loops;
     private final Map<Long, Duration> spans = new HashMap<>();
+    private final Map<String, WaitingLoop> named = new HashMap<>();
     private Duration backgroundDelay = Duration.ZERO;
 
     StalledForces(VirtualEventLoops loops) {
@@ -27,6 +29,11 @@ final class StalledForces implements EventLoops {
     /** From now on each force of the member's log takes {@code span}; zero ends that. */
     void forcesTake(long member, Duration span) {
         spans.put(member, span);
+    }
+
+    /** Whether the member's apply loop runs no tasks from now on. */
+    void stallApplies(long member, boolean stalls) {
+        Objects.requireNonNull(named.get("apply-" + Long.toHexString(member))).busy(stalls);
     }
 
     /** Background tasks that arrive from now on begin after {@code delay}. */
@@ -41,7 +48,9 @@ final class StalledForces implements EventLoops {
 
     @Override
     public EventLoop loop(String name, Consumer<Throwable> failed) {
-        return new WaitingLoop(loops.loop(name, failed));
+        WaitingLoop loop = new WaitingLoop(loops.loop(name, failed));
+        named.put(name, loop);
+        return loop;
     }
 
     @Override
@@ -111,14 +120,18 @@ final class StalledForces implements EventLoops {
                 kept.add(task);
                 return;
             }
-            runs = true;
+            busy(true);
             try {
                 task.run();
             } finally {
-                runs = false;
-                while (!kept.isEmpty()) {
-                    execute(kept.remove());
-                }
+                busy(false);
+            }
+        }
+
+        void busy(boolean now) {
+            runs = now;
+            while (!runs && !kept.isEmpty()) {
+                execute(kept.remove());
             }
         }
     }

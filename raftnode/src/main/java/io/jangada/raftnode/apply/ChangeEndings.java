@@ -33,10 +33,15 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
      *
      * @param parts the group
      * @param changes this member's changes of membership
+     * @param atLimit runs when the core refuses a proposal at its limit on uncommitted bytes
      */
-    public record Refusals(GroupParts parts, PendingProposals<MembershipResult> changes)
-            implements
-                RaftTracer {
+    public record Refusals(GroupParts parts, PendingProposals<MembershipResult> changes,
+            Runnable atLimit) implements RaftTracer {
+        @Override
+        public void uncommittedLimitReached() {
+            atLimit.run();
+        }
+
         @Override
         public void confChangeRefused(ConfChange change, TrackerConfig inForce,
                 ConfChangeRefusal refusal) {

@@ -35,9 +35,11 @@ public sealed interface HostNote {
      * @param version of the sender's program: see {@code RaftHostBuilder.version}
      * @param full the groups for which the sender's disk is full; an earlier version does not say this
      * @param conduct what must be the same on all members; an earlier version does not say this
+     * @param keepsUp whether none of the sender's state machines lags; false if an earlier version does not say it. They share one thread,
+     *     so one answer serves for all groups
      */
     record Introduction(Report report, List<HostPort> addresses, int version, Groups full,
-            Conduct conduct) implements HostNote {
+            Conduct conduct, boolean keepsUp) implements HostNote {
         public Introduction {
             addresses = List.copyOf(addresses);
         }
@@ -56,6 +58,7 @@ public sealed interface HostNote {
             report.known().put(target);
             put(target.putInt(version), full);
             conduct.put(target);
+            Fields.put(target, keepsUp);
             return Bytes.copyOf(target.flip());
         }
 
@@ -71,7 +74,8 @@ public sealed interface HostNote {
                     new Report(run, follows, Run.read(source), asks, durable, losses),
                     addresses, source.getInt(),
                     source.hasRemaining() ? groups(source) : Groups.NONE,
-                    source.hasRemaining() ? Conduct.read(source) : Conduct.UNKNOWN);
+                    source.hasRemaining() ? Conduct.read(source) : Conduct.UNKNOWN,
+                    source.hasRemaining() && Fields.flag(source));
         }
     }
 

@@ -45,6 +45,8 @@ public final class Introductions {
     private static final int TICKS_A_RECORD = 100;
     /** What a peer has said of its clock counts so long. */
     private static final long LATELY_NANOS = Duration.ofSeconds(10).toNanos();
+    /** What a peer has said of its state machines counts so long. */
+    private static final long JUST_NOW_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The last introduction of a peer, and when it came. */
     private record Heard(HostNote.Introduction note, long nanos) {}
@@ -137,8 +139,10 @@ public final class Introductions {
     }
 
     private void introduce(long peer, Report report) {
+        boolean keepsUp = groups.values().stream()
+                .noneMatch(group -> group.parts().standing().lags());
         host.network().sendNote(peer, new HostNote.Introduction(report, addresses(), version,
-                Groups.of(full()), conduct(peer)).encode());
+                Groups.of(full()), conduct(peer), keepsUp).encode());
     }
 
     private Conduct conduct(long peer) {
@@ -312,6 +316,13 @@ public final class Introductions {
     public boolean isFull(long group, long peer) {
         Heard last = heard.get(peer);
         return last != null && last.note().full().mayContain(group);
+    }
+
+    /** Whether {@code peer} has just said that none of its state machines lags. */
+    public boolean keepsUp(long peer) {
+        Heard last = heard.get(peer);
+        return last != null && last.note().keepsUp()
+                && host.loops().clock().nanos() - last.nanos() <= JUST_NOW_NANOS;
     }
 
     /**

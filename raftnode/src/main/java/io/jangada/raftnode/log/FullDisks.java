@@ -3,12 +3,10 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
-import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.gossip.HostNote;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.membership.Standing;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -83,7 +81,8 @@ public final class FullDisks {
         }
         Set<Long> full = parts.members();
         full.removeIf(member -> !isFull(member));
-        boolean canCommit = full.isEmpty() || canCommit(standing.confState());
+        boolean canCommit = full.isEmpty()
+                || standing.isMajority(voter -> !isFull(voter) && isThere(voter));
         Set<Long> peers = new TreeSet<>(full);
         peers.remove(parts.memberId());
         spare(canCommit ? peers : Set.of());
@@ -105,16 +104,6 @@ public final class FullDisks {
         return member == parts.memberId()
                 ? standing.isOwnDiskFull()
                 : isFull.test(member);
-    }
-
-    /** Whether the connected members with room are a majority. */
-    private boolean canCommit(ConfState conf) {
-        return haveMajority(conf.voters()) && haveMajority(conf.votersOutgoing());
-    }
-
-    private boolean haveMajority(List<Long> voters) {
-        long withRoom = voters.stream().filter(voter -> !isFull(voter) && isThere(voter)).count();
-        return voters.isEmpty() || withRoom > voters.size() / 2;
     }
 
     private boolean isThere(long member) {

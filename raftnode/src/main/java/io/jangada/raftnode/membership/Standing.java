@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * This member's leader, role, membership and disks in a group, and the observers of these. Only the
  * node loop changes it. Any thread may call {@link #leader}, {@link #confState},
- * {@link #electorate}, {@link #isOwnDiskFull}, {@link #refusal} and {@link #tell}.
+ * {@link #electorate}, {@link #isOwnDiskFull}, {@link #lags()}, {@link #refusal} and {@link #tell}.
  */
 public final class Standing {
     private static final Logger LOGGER = System.getLogger(Standing.class.getName());
@@ -35,6 +37,7 @@ public final class Standing {
     private volatile boolean logFull;
     private volatile boolean stateFull;
     private volatile boolean backlogFull;
+    private volatile boolean lags = true;
     private volatile Optional<DropReason> refusal = Optional.empty();
     private volatile ConfState confState;
     private volatile Electorate electorate;
@@ -72,6 +75,22 @@ public final class Standing {
     /** The membership that the core uses. */
     public ConfState confState() {
         return confState;
+    }
+
+    /** Whether the voters that pass {@code test} are a majority; in a joint configuration, of both halves. */
+    public boolean isMajority(LongPredicate test) {
+        return Stream.of(confState.voters(), confState.votersOutgoing())
+                .allMatch(voters -> voters.isEmpty()
+                        || voters.stream().filter(test::test).count() > voters.size() / 2);
+    }
+
+    /** Whether this member reports that the state machine lags. A group that has stopped does not lag. */
+    public boolean lags() {
+        return lags;
+    }
+
+    public void lags(boolean now) {
+        lags = now;
     }
 
     /** Whether this member's log or state waits for room on the disk. */
@@ -182,6 +201,7 @@ public final class Standing {
      */
     public void stopped(Optional<Throwable> failure) {
         stopped = true;
+        lags = false;
         this.failure = failure;
         tell(one -> {
             try {

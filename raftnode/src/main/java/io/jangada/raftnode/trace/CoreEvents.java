@@ -12,7 +12,7 @@ import io.jangada.raftnode.TraceStep.Kind;
 /**
  * Gives the core's steps their times. The core itself has no clock. Called by the node loop.
  *
- * @param refusals hears of refused changes of membership
+ * @param refusals hears of refused proposals and changes of membership
  * @param self this member
  * @param track of the node loop
  */
@@ -44,6 +44,11 @@ record CoreEvents(RaftTracer refusals, long self, Track track) implements RaftTr
         if (from != self) {
             track.mark(Kind.READ_CONFIRMED, from, position);
         }
+    }
+
+    @Override
+    public void uncommittedLimitReached() {
+        refusals.uncommittedLimitReached();
     }
 
     @Override
