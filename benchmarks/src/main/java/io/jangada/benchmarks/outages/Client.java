@@ -1,0 +1,51 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.outages;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Calls the JSON API of one member. Thread-safe. */
+final class Client {
+    private static final Pattern LEADS = Pattern
+            .compile("\"member_id\":\\s*\"(\\d+)\".*\"leader\":\\s*\"\\1\"", Pattern.DOTALL);
+    /** A client that waited longer would measure its own patience. */
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+            .build();
+    private final String url;
+    private final String put;
+
+    Client(String url, int valueBytes) {
+        this.url = url;
+        put = "{\"key\":\"aw==\",\"value\":\""
+                + Base64.getEncoder().encodeToString(new byte[valueBytes]) + "\"}";
+    }
+
+    /** Puts a value, and returns whether the member has acknowledged it in time. */
+    boolean put() throws InterruptedException {
+        return call("/v3/kv/put", put).isPresent();
+    }
+
+    boolean leads() throws InterruptedException {
+        return call("/v3/maintenance/status", "{}").filter(LEADS.asPredicate()).isPresent();
+    }
+
+    private Optional<String> call(String path, String body) throws InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT)
+                .POST(HttpRequest.BodyPublishers.ofString(body)).build();
+        try {
+            return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()))
+                    .filter(response -> response.statusCode() == 200).map(HttpResponse::body);
+        } catch (IOException failed) {
+            return Optional.empty();
+        }
+    }
+}

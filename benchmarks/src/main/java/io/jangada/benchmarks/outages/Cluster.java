@@ -1,0 +1,141 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.outages;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Three server processes on loopback, with etcd's default timeouts. Main thread. */
+final class Cluster implements AutoCloseable {
+    private static final int MEMBERS = 3;
+    /** Each member has a port for clients, one for peers, and one for its relay. */
+    static final int PORTS = 3 * MEMBERS;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final List<String> program;
+    private final Path home;
+    private final int basePort;
+    private final Map<Integer, Process> processes = new TreeMap<>();
+    private final List<Relay> relays = new ArrayList<>();
+    private final List<Client> clients;
+
+    /** A cluster that does not run yet. Its members keep their files and logs in {@code home}. */
+    Cluster(List<String> program, Path home, int basePort, int valueBytes) {
+        this.program = program;
+        this.home = home;
+        this.basePort = basePort;
+        clients = IntStream.range(0, MEMBERS)
+                .mapToObj(member -> new Client(url(clientPort(member)), valueBytes)).toList();
+    }
+
+    /** One client for each member. */
+    List<Client> clients() {
+        return clients;
+    }
+
+    /** Puts relays between the members. Call it before they start. */
+    void addRelays() throws IOException {
+        for (int member = 0; member < MEMBERS; member++) {
+            relays.add(new Relay(peerPort(member) + 1, peerPort(member)));
+        }
+    }
+
+    void lossy(boolean now) {
+        relays.forEach(relay -> relay.lossy(now));
+    }
+
+    /** Starts the members that do not run, and waits until each takes writes. */
+    void startAll() throws IOException, InterruptedException {
+        processes.values().removeIf(process -> !process.isAlive());
+        for (int member = 0; member < MEMBERS; member++) {
+            if (!processes.containsKey(member)) {
+                processes.put(member, start(member));
+            }
+        }
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        for (Client client : clients) {
+            while (!client.put()) {
+                pauseBefore(end, "a member takes no writes");
+            }
+        }
+    }
+
+    private Process start(int member) throws IOException {
+        List<String> words = new ArrayList<>(program);
+        words.addAll(List.of("--name", "m" + member,
+                "--data-dir", home.resolve("m" + member).toString(),
+                "--listen-client-urls", url(clientPort(member)),
+                "--advertise-client-urls", url(clientPort(member)),
+                "--listen-peer-urls", url(peerPort(member)),
+                "--initial-advertise-peer-urls", peerUrl(member),
+                "--initial-cluster", IntStream.range(0, MEMBERS)
+                        .mapToObj(one -> "m" + one + "=" + peerUrl(one))
+                        .collect(Collectors.joining(","))));
+        return new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(
+                ProcessBuilder.Redirect.appendTo(home.resolve("m" + member + ".log").toFile()))
+                .start();
+    }
+
+    /** The number of members that have ended by themselves. */
+    long crashed() {
+        return processes.values().stream().filter(process -> !process.isAlive()).count();
+    }
+
+    /** Waits for a leader, and returns its number. */
+    int leader() throws IOException, InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        int member = 0;
+        while (!clients.get(member).leads()) {
+            pauseBefore(end, "there is no leader");
+            member = (member + 1) % MEMBERS;
+        }
+        return member;
+    }
+
+    void kill(int member) {
+        Process process = processes.remove(member);
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    private void pauseBefore(long endNanos, String problem)
+            throws IOException, InterruptedException {
+        if (System.nanoTime() - endNanos > 0) {
+            throw new IOException(problem + " after " + PATIENCE.toSeconds()
+                    + " s; the logs are in " + home);
+        }
+        Thread.sleep(PAUSE);
+    }
+
+    private int clientPort(int member) {
+        return basePort + member * PORTS / MEMBERS;
+    }
+
+    private int peerPort(int member) {
+        return clientPort(member) + 1;
+    }
+
+    private String peerUrl(int member) {
+        return url(relays.isEmpty() ? peerPort(member) : relays.get(member).port());
+    }
+
+    private static String url(int port) {
+        return "http://127.0.0.1:" + port;
+    }
+
+    @Override
+    public void close() throws IOException {
+        IntStream.range(0, MEMBERS).forEach(this::kill);
+        for (Relay relay : relays) {
+            relay.close();
+        }
+    }
+}

@@ -1,0 +1,10 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.outages;
+
+/** What happens to a cluster. */
+enum Fault {
+    /** The leader's process gets SIGKILL. */
+    KILL,
+    /** For one second, half of the bytes between the members are dropped. All of them come from the leader or go to it. */
+    DROP
+}
