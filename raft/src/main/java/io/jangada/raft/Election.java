@@ -182,20 +182,9 @@ final class Election {
                 raft.term(), raft.config().electionTimeoutTicks() - elapsedTicks);
     }
 
-    /** Answers a request for a pre-vote. Rivals for a {@link Succession} first settle who goes on. */
-    void handlePreVoteRequest(Message.PreVoteRequest request) {
-        long rival = request.from();
-        if (raft.succession().isCampaigning() && request.term() == raft.term() + 1) {
-            if (raft.succession().goesBefore(rival, request.last())) {
-                refuse(VoteKind.PRE_VOTE, rival, request.last());
-                // The rival ignored the first request if it still had the leader then.
-                raft.outbox().send(
-                        request(VoteKind.PRE_VOTE, rival, request.term(), Cause.TIMEOUT));
-                return;
-            }
-            raft.becomeFollower(raft.term(), 0);
-        }
-        handleRequest(VoteKind.PRE_VOTE, rival, request.term(), request.last());
+    /** Repeats this member's request for a pre-vote. */
+    void askAgain(long voter) {
+        raft.outbox().send(request(VoteKind.PRE_VOTE, voter, raft.term() + 1, Cause.TIMEOUT));
     }
 
     /**

@@ -335,6 +335,7 @@ final class Raft {
         forwardedReads.tick();
         transferRequests.tick();
         role.tick();
+        succession.tick();
     }
 
     StepOutcome step(Message message) {
@@ -366,7 +367,7 @@ final class Raft {
             case Message.VoteRequest m -> election.handleRequest(VoteKind.VOTE, m.from(), m.term(),
                     m.last());
             case Message.VoteResponse m -> role.handleVote(VoteKind.VOTE, m.from(), m.granted());
-            case Message.PreVoteRequest m -> election.handlePreVoteRequest(m);
+            case Message.PreVoteRequest m -> succession.handlePreVoteRequest(m);
             case Message.PreVoteResponse m -> role.handleVote(VoteKind.PRE_VOTE, m.from(),
                     m.granted());
             case Message.InstallSnapshot m -> {

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Message;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +50,37 @@ final class Succession {
         return config.preVote() && config.checkQuorum() && config.readOnly() != ReadOnlyMode.LEASE;
     }
 
-    /** Whether this member campaigns to succeed a leader that is gone. */
-    boolean isCampaigning() {
+    /** Asks again, because a voter may have lost the leader since it ignored the last request. */
+    void tick() {
+        if (isCampaigning()) {
+            for (long voter : raft.tracker().voterIds()) {
+                if (voter != raft.id()) {
+                    raft.election().askAgain(voter);
+                }
+            }
+        }
+    }
+
+    /** Answers a request for a pre-vote. If it comes from a rival, one of the two gives way. */
+    void handlePreVoteRequest(Message.PreVoteRequest request) {
+        Election election = raft.election();
+        if (isCampaigning() && request.term() == raft.term() + 1) {
+            if (goesBefore(request)) {
+                election.refuse(VoteKind.PRE_VOTE, request.from(), request.last());
+                election.askAgain(request.from());
+                return;
+            }
+            raft.becomeFollower(raft.term(), 0);
+        }
+        election.handleRequest(VoteKind.PRE_VOTE, request.from(), request.term(), request.last());
+    }
+
+    private boolean isCampaigning() {
         return campaign == raft.role();
     }
 
-    /** Whether this member goes before {@code rival}, whose log ends with {@code last}. */
-    boolean goesBefore(long rival, EntryId last) {
-        int byLog = raft.log().last().compareTo(last);
-        return byLog != 0 ? byLog > 0 : precedence.compare(raft.id(), rival) < 0;
+    private boolean goesBefore(Message.PreVoteRequest rival) {
+        int byLog = raft.log().last().compareTo(rival.last());
+        return byLog != 0 ? byLog > 0 : precedence.compare(raft.id(), rival.from()) < 0;
     }
 }

@@ -105,7 +105,9 @@ class SuccessionTest {
         network.campaign(1);
         network.silence(1);
 
-        gone(network, 2, 3);
+        gone(network, 3);
+        gone(network, 2);
+        network.tick(3, 1);
 
         assertLeads(network, 3, 2);
     }
