@@ -95,6 +95,14 @@ public interface Network extends AutoCloseable {
     }
 
     /**
+     * Whether so many appends wait for {@code peer} that a leader should hold back further entries. The groups of a host then take turns,
+     * instead of overflowing the queue. Must be cheap: a leader asks before each append. By default never.
+     */
+    default boolean isCongested(long peer) {
+        return false;
+    }
+
+    /**
      * Stops listening, and drops all connections and queues. Waits until no more messages are
      * delivered, unless an event loop calls it. Unfinished snapshots end, perhaps a little later.
      * Idempotent.

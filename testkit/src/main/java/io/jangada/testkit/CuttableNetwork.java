@@ -97,6 +97,11 @@ record CuttableNetwork(Network network, long self, Links links,
     }
 
     @Override
+    public boolean isCongested(long peer) {
+        return network.isCongested(peer);
+    }
+
+    @Override
     public void close() {
         network.close();
     }

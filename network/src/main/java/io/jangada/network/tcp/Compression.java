@@ -6,9 +6,9 @@ public enum Compression {
     /** No compression. */
     NONE(0),
     /**
-     * Deflate (RFC 1951) at its fastest level, for slow links between data centres. The peer's
-     * event loop compresses messages, which takes 7 to 30 ms for each MiB. The recipient's event
-     * loop decompresses them in 2 to 7 ms. Other threads compress snapshots.
+     * Deflate (RFC 1951) at its fastest level, for slow links between data centres. Other
+     * threads than the event loop compress entries and snapshots, which takes 7 to 30 ms for each
+     * MiB. The recipient's event loop decompresses entries in 2 to 7 ms.
      */
     DEFLATE(1);
 

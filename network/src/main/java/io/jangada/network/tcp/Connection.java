@@ -38,7 +38,6 @@ final class Connection extends ByteToMessageDecoder {
     private Conversation conversation;
     private int frameBytesMax = HANDSHAKE_BYTES_MAX;
     private Compression compression = Compression.NONE;
-    private @Nullable BodyDeflater deflater;
     private @Nullable BodyInflater inflater;
     /** The number of bytes that were waiting at the last call of {@link #hasSent}. */
     private long pendingBytes;
@@ -79,22 +78,6 @@ final class Connection extends ByteToMessageDecoder {
     /** Sends a frame with the remaining bytes of {@code body}. */
     void send(FrameKind kind, long group, ByteBuffer body) {
         flush(Frame.of(channel.alloc(), kind, group, body));
-    }
-
-    /**
-     * Writes the frame of a large message, compressed if both ends have agreed on that. Does not
-     * flush. Returns the frame's size.
-     */
-    int writeLarge(long group, ByteBuffer body) {
-        BodyDeflater now = deflater == null ? new BodyDeflater() : deflater;
-        deflater = now;
-        ByteBuffer deflated = now.deflate(body);
-        ByteBuf frame = deflated == null
-                ? Frame.of(channel.alloc(), FrameKind.MESSAGE, group, body)
-                : Frame.of(channel.alloc(), FrameKind.MESSAGE, Packing.DEFLATED, group, deflated);
-        int bytes = frame.readableBytes();
-        write(frame);
-        return bytes;
     }
 
     /** Flushes what was written. */
@@ -277,9 +260,6 @@ final class Connection extends ByteToMessageDecoder {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (deflater != null) {
-            deflater.close();
-        }
         if (inflater != null) {
             inflater.close();
         }

@@ -19,7 +19,9 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,6 +54,7 @@ final class PeerLink {
 
     private final long id;
     private final EventLoop loop;
+    private final Executor blocking;
     private final Dialer dialer;
     private final TcpLimits limits;
     private final NetworkListener listener;
@@ -86,6 +89,8 @@ final class PeerLink {
     private @Nullable Connection connection;
     /** Set while {@code connection} is. The two are the same for a peer of an earlier release. */
     private @Nullable Connection entries;
+    /** The messages that another thread compresses. Later entries wait for them. */
+    private @Nullable DeflatedBatch deflating;
     private @Nullable Future<?> retry;
     private boolean closed;
     /**
@@ -101,12 +106,14 @@ final class PeerLink {
             "");
 
     /** A link that does nothing before {@link #open}. */
-    PeerLink(PeerAddress address, EventLoop loop, Dialer dialer, TcpLimits limits,
+    PeerLink(PeerAddress address, EventLoop loop, Executor blocking, Dialer dialer,
+            TcpLimits limits,
             NetworkListener listener, BooleanSupplier isHeard, Backoff backoff,
             InstantSource clock) {
         this.id = address.id();
         this.address = address;
         this.loop = loop;
+        this.blocking = blocking;
         this.dialer = dialer;
         this.limits = limits;
         this.listener = listener;
@@ -129,6 +136,10 @@ final class PeerLink {
 
     boolean isConnected() {
         return status.since().isPresent();
+    }
+
+    boolean isCongested() {
+        return queue.isCongested();
     }
 
     /** Queues {@code message} or drops it. */
@@ -426,6 +437,11 @@ final class PeerLink {
 
     private void discard() {
         draining.set(false);
+        DeflatedBatch unsent = deflating;
+        deflating = null;
+        if (unsent != null) {
+            unsent.messages().forEach(one -> drop(one.group(), one.message(), one.bytes()));
+        }
         for (Queued queued = queue.poll(); queued != null; queued = queue.poll()) {
             drop(queued.group(), queued.message(), queued.bytes());
         }
@@ -435,6 +451,10 @@ final class PeerLink {
         if (!canWrite(current, stream)) {
             return;
         }
+        if (stream == StreamKind.ENTRIES && current.compression() == Compression.DEFLATE) {
+            deflate(current);
+            return;
+        }
         ByteBuf batch = null;
         for (int i = 0; i < BATCH_MESSAGES && current.isWritable(); i++) {
             Queued next = queue.poll(stream);
@@ -442,14 +462,6 @@ final class PeerLink {
                 break;
             }
             int frameBytes = Frame.OVERHEAD_BYTES + (int) next.bytes();
-            if (isWorthDeflating(current, next)) {
-                if (batch != null) {
-                    current.write(batch);
-                    batch = null;
-                }
-                counters.sent.count(current.writeLarge(next.group(), encoded(next)));
-                continue;
-            }
             if (batch == null || batch.writableBytes() < frameBytes) {
                 if (batch != null) {
                     current.write(batch);
@@ -465,19 +477,25 @@ final class PeerLink {
         current.flush();
     }
 
+    private void deflate(Connection current) {
+        DeflatedBatch batch = new DeflatedBatch(queue);
+        deflating = batch;
+        CompletableFuture<?> unusedEnd = CompletableFuture.runAsync(batch::deflate, blocking)
+                .thenRunAsync(() -> {
+                    if (deflating == batch) {
+                        deflating = null;
+                        batch.sendOver(current, counters);
+                        drain();
+                    }
+                }, loop).exceptionally(failure -> {
+                    current.close("messages cannot be compressed: " + failure.getCause());
+                    return null;
+                });
+    }
+
     private boolean canWrite(Connection current, StreamKind stream) {
-        return !queue.isEmpty(stream) && current.isWritable();
-    }
-
-    private static boolean isWorthDeflating(Connection current, Queued queued) {
-        return current.compression() == Compression.DEFLATE
-                && queued.bytes() >= BodyDeflater.BODY_BYTES_MIN;
-    }
-
-    private static ByteBuffer encoded(Queued queued) {
-        ByteBuffer bytes = ByteBuffer.allocate((int) queued.bytes());
-        MessageCodec.encode(queued.message(), bytes);
-        return bytes.flip();
+        return !queue.isEmpty(stream) && current.isWritable()
+                && (stream != StreamKind.ENTRIES || deflating == null);
     }
 
     private ByteBuf buffer(Connection current, int frameBytes) {

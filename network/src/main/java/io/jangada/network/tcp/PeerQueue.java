@@ -36,6 +36,8 @@ final class PeerQueue {
     private final MpscChunkedAtomicArrayQueue<Queued> entries;
     /** The size of the messages in {@code ordinary} and {@code entries}. */
     private final AtomicLong ordinaryBytes = new AtomicLong();
+    /** The part of {@code ordinaryBytes} that forwarded proposals take. */
+    private final AtomicLong proposalBytes = new AtomicLong();
     private final long ordinaryBytesMax;
 
     /** Uses the limits of {@link TcpLimits}. */
@@ -87,6 +89,7 @@ final class PeerQueue {
         long before = ordinaryBytes.getAndAdd(queued.bytes());
         if ((before == 0 || before + queued.bytes() <= ordinaryBytesMax)
                 && (carriesEntries(queued.message()) ? entries : ordinary).offer(queued)) {
+            countProposal(queued, queued.bytes());
             return true;
         }
         ordinaryBytes.addAndGet(-queued.bytes());
@@ -114,8 +117,23 @@ final class PeerQueue {
         Queued first = lane.poll();
         if (first != null) {
             ordinaryBytes.addAndGet(-first.bytes());
+            countProposal(first, -first.bytes());
         }
         return first;
+    }
+
+    private void countProposal(Queued queued, long change) {
+        if (queued.message() instanceof Message.Propose) {
+            proposalBytes.addAndGet(change);
+        }
+    }
+
+    /**
+     * Whether a quarter of the room is taken; an estimate. Proposals do not count: nobody holds them back, so they could keep out the
+     * appends for ever.
+     */
+    boolean isCongested() {
+        return ordinaryBytes.get() - proposalBytes.get() > ordinaryBytesMax / 4;
     }
 
     boolean isEmpty() {

@@ -289,7 +289,8 @@ public final class TcpNetwork implements Network {
         var backoff = new Backoff(limits.times(),
                 new SplittableRandom(runtime.random().nextLong()));
         Acceptor accepting = Objects.requireNonNull(acceptor);
-        var link = new PeerLink(peer, runtime.loops().next(), dialer, limits, to,
+        var link = new PeerLink(peer, runtime.loops().next(), runtime.blocking(), dialer, limits,
+                to,
                 () -> accepting.hears(peer.id()), backoff, runtime.clock());
         var more = copyOfLinks();
         more.put(peer.id(), link);
@@ -340,6 +341,12 @@ public final class TcpNetwork implements Network {
     public boolean isConnected(long peer) {
         PeerLink link = links.get(peer);
         return link != null && link.isConnected();
+    }
+
+    @Override
+    public boolean isCongested(long peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.isCongested();
     }
 
     @Override

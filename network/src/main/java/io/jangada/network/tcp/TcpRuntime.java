@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * The shared resources of a {@link TcpNetwork}, which outlive it. Immutable.
  *
  * @param loops event loops that use epoll or NIO
- * @param blocking runs blocking work: reading and writing snapshots, and looking up names. It
+ * @param blocking runs blocking work: reading and writing snapshots, compressing, and looking up names. It
  *     needs several platform threads, because virtual threads would block their processor
  * @param random chooses the pauses between attempts to connect; only used while a peer is added
  * @param clock provides the connection times in the statistics; no decision depends on it

@@ -56,7 +56,7 @@ class DialerTest {
     private PeerLink open(TcpLimits limits) {
         PeerLink link = new PeerLink(
                 Members.peer(2, new HostPort(NAME, server.getLocalPort())),
-                members.runtime().loops().next(),
+                members.runtime().loops().next(), members.runtime().blocking(),
                 new Dialer(new TcpIdentity(Members.CLUSTER, 1), limits, members.runtime(),
                         channels, TcpOptions.PLAIN, this::lookUp),
                 limits, heard, () -> false, new Backoff(limits.times(), new Random(1)),

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -82,7 +83,17 @@ final class Members implements AutoCloseable {
 
     Member start(TcpIdentity identity, HostPort listen, TcpOptions options, TcpLimits limits)
             throws ListenException {
-        var network = new TcpNetwork(identity, List.of(listen), options, limits, runtime);
+        return start(new TcpNetwork(identity, List.of(listen), options, limits, runtime));
+    }
+
+    /** A member whose blocking tasks go to {@code own}. */
+    Member start(long id, TcpOptions options, Executor own) throws ListenException {
+        return start(new TcpNetwork(new TcpIdentity(CLUSTER, id),
+                List.of(new HostPort("127.0.0.1", 0)), options, LIMITS,
+                new TcpRuntime(runtime.loops(), own, runtime.random(), runtime.clock())));
+    }
+
+    private Member start(TcpNetwork network) throws ListenException {
         var listener = new RecordingListener();
         network.start(listener);
         started.add(network);

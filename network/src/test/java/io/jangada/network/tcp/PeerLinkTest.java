@@ -47,7 +47,7 @@ class PeerLinkTest {
     void connect() throws Exception {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         link = new PeerLink(Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())),
-                members.runtime().loops().next(),
+                members.runtime().loops().next(), members.runtime().blocking(),
                 new Dialer(new TcpIdentity(Members.CLUSTER, 1), LIMITS, members.runtime(),
                         channels, TcpOptions.PLAIN, Names.SYSTEM),
                 LIMITS, heard, () -> false, new Backoff(LIMITS.times(), new Random(1)),

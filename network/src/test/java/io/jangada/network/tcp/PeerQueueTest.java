@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.network.Samples;
 import io.jangada.network.codec.MessageCodec;
 import io.jangada.network.tcp.PeerQueue.Queued;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +38,18 @@ class PeerQueueTest {
         assertThat(queue.poll()).isEqualTo(queued(2, 40));
         assertThat(queue.poll()).isNull();
         assertThat(queue.bytes()).isZero();
+    }
+
+    @Test
+    void isCongestedByAQuarterOfItsBytesWithoutProposals() {
+        var proposal = new Queued(1, new Message.Propose(1, 2,
+                List.of(new Entry(0, 0, EntryType.NORMAL, Bytes.EMPTY))), 60);
+        assertThat(queue.offer(proposal)).isTrue();
+        assertThat(queue.offer(queued(0, 25))).isTrue();
+        assertThat(queue.isCongested()).isFalse();
+        assertThat(queue.offer(queued(1, 1))).isTrue();
+        assertThat(queue.poll()).isEqualTo(proposal);
+        assertThat(queue.isCongested()).isTrue();
     }
 
     @Test

@@ -22,7 +22,10 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +35,8 @@ class TcpCompressionTest {
     private static final int BYTES = 200_000;
 
     private final Members members = new Members();
+    private final AtomicBoolean holds = new AtomicBoolean();
+    private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
 
     @AfterEach
     void close() {
@@ -47,6 +52,74 @@ class TcpCompressionTest {
         sendAndReceive(one, two);
 
         assertThat(one.network().stats().get(0).sent().bytes()).isLessThan(BYTES);
+    }
+
+    @Test
+    void heartbeatsPassWhileEntriesAreCompressed() throws Exception {
+        Member two = members.start(2, DEFLATE);
+        Member one = connectedTo(two);
+        one.network().send(1, append(1, 2));
+        Runnable compression = RecordingListener.next(held);
+        one.network().send(1, Samples.numbered(1, 2, 7));
+        var heartbeat = new Message.Heartbeat(1, 2, 1, 0, 0);
+
+        one.network().send(1, heartbeat);
+
+        assertThat(two.heard().next()).isEqualTo(heartbeat);
+        holds.set(false);
+        compression.run();
+        assertThat(two.heard().next()).isEqualTo(append(1, 2));
+        assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 7));
+    }
+
+    @Test
+    void entriesThatAreBeingCompressedCountAsDroppedWhenTheLinkBreaks() throws Exception {
+        Member two = members.start(2, DEFLATE);
+        Member one = connectedTo(two);
+        one.network().send(1, append(1, 2));
+        assertThat(RecordingListener.next(held)).isNotNull();
+        holds.set(false);
+
+        two.network().close();
+
+        assertThat(RecordingListener.next(one.heard().dropped)).isEqualTo(append(1, 2));
+    }
+
+    @Test
+    void aLinkIsCongestedUntilItsEntriesHaveLeft() throws Exception {
+        Member two = members.start(2, DEFLATE);
+        Member one = connectedTo(two);
+        Message append = append(1, 2);
+        one.network().send(1, append);
+        Runnable compression = RecordingListener.next(held);
+        assertThat(one.network().isCongested(2)).isFalse();
+
+        for (int i = 0; i < 100; i++) {
+            one.network().send(1, append);
+        }
+
+        assertThat(one.network().isCongested(2)).isTrue();
+        holds.set(false);
+        compression.run();
+        for (int i = 0; i <= 100; i++) {
+            assertThat(two.heard().next()).isEqualTo(append);
+        }
+        assertThat(one.network().isCongested(2)).isFalse();
+    }
+
+    /** Member 1, whose blocking tasks then wait in {@link #held}. */
+    private Member connectedTo(Member two) throws Exception {
+        Member one = members.start(1, DEFLATE, task -> {
+            if (holds.get()) {
+                held.add(task);
+            } else {
+                members.runtime().blocking().execute(task);
+            }
+        });
+        Members.introduce(1, one, 2, two);
+        assertThat(RecordingListener.next(one.heard().connected)).isEqualTo(2);
+        holds.set(true);
+        return one;
     }
 
     @Test
