@@ -247,7 +247,8 @@ final class RaftLog {
 
     boolean hasNextCommitted(boolean allowUnstable) {
         return !applyingPaused && unstable.snapshot().isEmpty()
-                && applying < appliable(allowUnstable) && maybeLoad(applying + 1);
+                && applying < appliable(allowUnstable) && storage.mayApply()
+                && maybeLoad(applying + 1);
     }
 
     /** Whether a read from {@code index} on needs no disk. Otherwise the storage begins to load the entry. */

@@ -62,7 +62,7 @@ final class Replicator {
         }
         List<Entry> entries;
         try {
-            entries = nextEntries(progress);
+            entries = nextEntries(peer, progress);
         } catch (CompactedException ignored) {
             return sendSnapshot(peer, progress);
         }
@@ -82,15 +82,16 @@ final class Replicator {
     }
 
     /**
-     * Returns no entries if the window is full, or the storage must load them. The leader still
+     * Returns no entries if the window is full, or the storage holds them back. The leader still
      * sends an empty append, so that a peer that has lost messages can continue.
      */
-    private List<Entry> nextEntries(Progress progress) throws CompactedException {
+    private List<Entry> nextEntries(long peer, Progress progress) throws CompactedException {
         boolean windowFull = progress.state() == ProgressState.REPLICATE
                 && progress.inflights().isFull();
-        return windowFull || !raft.log().maybeLoad(progress.next())
-                ? List.of()
-                : raft.log().entries(progress.next(), raft.config().maxMessageBytes());
+        return windowFull || !raft.config().storage().maySend(peer)
+                || !raft.log().maybeLoad(progress.next())
+                        ? List.of()
+                        : raft.log().entries(progress.next(), raft.config().maxMessageBytes());
     }
 
     static long payloadBytes(List<Entry> entries) {

@@ -15,8 +15,10 @@ package io.jangada.raftnode;
  *     exceed it
  * @param logBytesMax the size of the committed log entries in memory; older ones stay only on the
  *     disk. After applying so much, the member makes a snapshot early, and then keeps at most half
- *     of this size. If the groups of a host together would take more than an eighth of the heap,
- *     each gets less, but at least 1 MiB
+ *     of this size. If the last snapshot file is large, the log first grows on the disk to a quarter
+ *     of that size, or of the group's share of {@link RaftHostBuilder#logDiskBytesMax} if that is less.
+ *     If the groups of a host together would take more than
+ *     an eighth of the heap, each gets less
  * @param appendBytesMax the size of the entries in one message to a follower; a single entry
  *     may exceed it (etcd: maxSizePerMsg); at most 64 MiB
  */

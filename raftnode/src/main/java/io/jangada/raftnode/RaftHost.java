@@ -15,7 +15,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.apply.RefusalNote;
 import io.jangada.raftnode.gossip.Introductions;
@@ -23,7 +22,8 @@ import io.jangada.raftnode.gossip.RemovalNote;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
-import io.jangada.raftnode.host.LogReads;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
@@ -80,8 +80,6 @@ public final class RaftHost implements AutoCloseable {
 
     /** The memory for the logs of all groups. */
     private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-    /** The least memory for one log. It is well above the unpacked part, or each command would cause a compaction. */
-    static final long LOG_BYTES_MIN = 4 * MemoryStorage.UNPACKED_BYTES;
 
     private static final Logger LOGGER = System.getLogger(RaftHost.class.getName());
     private static final long HAND_OVER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -136,13 +134,13 @@ public final class RaftHost implements AutoCloseable {
         parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
                 from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
                 from.disk(), new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax()),
-                new LogReads(fileWork), snapshots,
+                new Turns(nodeLoop, fileWork, transport.network()::isCongested), snapshots,
                 transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
                 from.loops(), fileWork, instruments, from.random(),
                 member,
-                new SlabPool(SLAB_BYTES_MAX), this::logBytesMax);
+                new SlabPool(SLAB_BYTES_MAX), new LogMemory(LOGS_BYTES_MAX, groups::size));
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
                 member.saved().run().nonce());
         recordBytesMax = from.wal().recordBytesMax();
@@ -413,10 +411,6 @@ public final class RaftHost implements AutoCloseable {
     /** Lets {@code answerer} answer the {@linkplain #ask questions} of other members. Until this call, they get no answer. */
     public void answerWith(Answerer answerer) {
         questions.answerWith(answerer);
-    }
-
-    private long logBytesMax() {
-        return Math.max(LOG_BYTES_MIN, LOGS_BYTES_MAX / Math.max(1, groups.size()));
     }
 
     /** The network, for adding and removing peers. */

@@ -499,6 +499,7 @@ public final class RaftNode<R> {
         });
         ready.storageApply().ifPresent(apply -> {
             outbox.applying(apply);
+            parts.storage().applying(apply.entries());
             applier.submit(apply);
         });
         ready.softState().ifPresent(this::observe);
@@ -640,6 +641,7 @@ public final class RaftNode<R> {
         transfers.stop();
         membership.stop();
         versions.stop();
+        parts.storage().release();
         ended.complete(null);
         parts.standing().stopped(failure);
     }

@@ -14,14 +14,21 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** A network that remembers which addresses it was given. */
 final class KnownPeers implements Network {
     final SortedMap<Long, List<HostPort>> addresses = new TreeMap<>();
+    LongPredicate congested = peer -> false;
     private final Network network;
 
     KnownPeers(Network network) {
         this.network = network;
+    }
+
+    @Override
+    public boolean isCongested(long peer) {
+        return congested.test(peer);
     }
 
     @Override

@@ -3,10 +3,13 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.host.LogMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log in memory is bounded in bytes, whatever the size of an entry. */
 final class LogBytesTest {
@@ -72,7 +75,7 @@ final class LogBytesTest {
     @Test
     void theMoreGroupsAHostHasTheLessOfEachLogStaysInMemory() throws Exception {
         Cluster cluster = Cluster.of(1);
-        long groups = Runtime.getRuntime().maxMemory() / 8 / (2 * RaftHost.LOG_BYTES_MIN);
+        long groups = Runtime.getRuntime().maxMemory() / 8 / (2 * LogMemory.GROUP_BYTES_MIN);
         for (long group = 2; group <= groups; group++) {
             cluster.startGroup(1, group, GroupStart.NEW);
         }
@@ -81,6 +84,31 @@ final class LogBytesTest {
             cluster.propose(1, LARGE);
         }
         assertThat(cluster.node(1).status().firstIndex()).isGreaterThan(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1024, true", "4, false"})
+    void aLargeStateIsWrittenLessOftenIfTheLogHasRoom(long diskMib, boolean grows)
+            throws Exception {
+        Cluster cluster = new Cluster(1,
+                group -> group.limits(Cluster.LIMITS.withLogBytesMax(LOG_BYTES_MAX)));
+        cluster.hostOptions = host -> host.logDiskBytesMax(diskMib << 20);
+        cluster.start(1, GroupStart.NEW);
+        cluster.awaitLeader();
+        List<AppliedState> taken = new ArrayList<>();
+        cluster.node(1).addObserver(new RaftObserver() {
+            @Override
+            public void snapshotTaken(AppliedState at) {
+                taken.add(at);
+            }
+        });
+
+        for (int i = 0; i < 800; i++) {
+            cluster.propose(1, LARGE);
+        }
+
+        long lastGap = taken.getLast().index() - taken.get(taken.size() - 2).index();
+        assertThat(lastGap * LARGE.length() > LOG_BYTES_MAX / 2).as("%s", taken).isEqualTo(grows);
     }
 
     @Test

@@ -43,6 +43,19 @@ public interface Storage {
     }
 
     /**
+     * Whether the core may take more committed entries for the state machine now. Groups that share a process can thus share one limit.
+     * After false, the application calls {@link io.jangada.raft.RawNode#entriesLoaded} once there is room.
+     */
+    default boolean mayApply() {
+        return true;
+    }
+
+    /** Like {@link #mayApply}, for entries that the leader sends to {@code peer}. Meanwhile the peer gets only appends without entries. */
+    default boolean maySend(long peer) {
+        return true;
+    }
+
+    /**
      * The first index from {@code from} on whose entry may be a change of membership; beyond {@link #lastIndex()} if there is none. A
      * storage that loads entries should know this exactly: a member does not campaign while it may have such a change to apply.
      */

@@ -98,6 +98,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
             for (StorageApply apply : applies) {
                 node.step(apply.done());
                 lost.applied(apply.entries().getLast().term());
+                parts.storage().applied(apply.entries());
                 bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
             }
             parts.storage().pack(index);

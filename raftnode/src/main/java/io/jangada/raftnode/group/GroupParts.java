@@ -76,7 +76,7 @@ public record GroupParts(GroupConfig config, HostParts host, GroupStorage storag
 
     /** The greatest size of the committed log entries in memory; any thread. */
     public long logBytesMax() {
-        return Math.min(config.limits().logBytesMax(), host.logBytesMax().getAsLong());
+        return Math.min(config.limits().logBytesMax(), host.logMemory().groupBytesMax());
     }
 
     /**

@@ -9,7 +9,6 @@ import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.Disk;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,7 +20,7 @@ import java.util.random.RandomGenerator;
  * @param applyLoop the loop that owns the state machines
  * @param disk has all files
  * @param writer writes the log
- * @param logReads reads old entries; for the node loop
+ * @param turns lets groups apply, send and read old entries in turns; for the node loop
  * @param snapshots the snapshot files
  * @param network the network to the peers
  * @param peers the members of each group
@@ -31,12 +30,11 @@ import java.util.random.RandomGenerator;
  * @param random the host's random numbers; for the thread that starts groups
  * @param losses the groups in which this member has lost data
  * @param slabs memory for the logs; for the node loop
- * @param logBytesMax the greatest size of each group's log in memory, depending on the heap;
- *     any thread
+ * @param logMemory limits the logs in memory
  */
 public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, EventLoop applyLoop,
-        Disk disk, WalWriter writer, LogReads logReads,
+        Disk disk, WalWriter writer, Turns turns,
         SnapshotStore snapshots, Network network, HostPeers peers, EventLoops loops,
         FileWork fileWork, Instruments instruments, RandomGenerator random, Losses losses,
         SlabPool slabs,
-        LongSupplier logBytesMax) {}
+        LogMemory logMemory) {}

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class WalWriter {
         WalClient client();
     }
 
-    private record AppendJob(WalClient client, StorageAppend append) implements Job {}
+    private record AppendJob(WalClient client, StorageAppend append, long bytes) implements Job {}
 
     private record MarkJob(WalClient client, SnapshotMark mark) implements Job {}
 
@@ -55,6 +56,7 @@ public final class WalWriter {
     private final long closedBytesMax;
     private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private final List<Job> buffered = new ArrayList<>();
     /** The finished appends by client, for {@link #tell}; empty between two calls. */
@@ -96,9 +98,19 @@ public final class WalWriter {
         return wal.group(group);
     }
 
+    /** The limit of the closed segments. Any thread. */
+    public long closedBytesMax() {
+        return closedBytesMax;
+    }
+
     /** Whether the closed segments are larger than their limit. Any thread. */
     public boolean isOverLimit() {
         return isOverLimit;
+    }
+
+    /** The payload of the entries that wait for the disk, in all groups. Any thread. */
+    public long waitingBytes() {
+        return waitingBytes.get();
     }
 
     /** The number of forces. */
@@ -121,7 +133,12 @@ public final class WalWriter {
 
     /** Queues {@code append}. Appends of one thread are written in order. */
     public void submit(WalClient client, StorageAppend append) {
-        submit(new AppendJob(client, append));
+        long bytes = 0;
+        for (int i = 0; i < append.entries().size(); i++) {
+            bytes += append.entries().get(i).data().size();
+        }
+        waitingBytes.addAndGet(bytes);
+        submit(new AppendJob(client, append, bytes));
     }
 
     /**
@@ -265,7 +282,7 @@ public final class WalWriter {
     private void buffer(Job job) throws WalException {
         clients.putIfAbsent(job.client(), HardState.EMPTY);
         switch (job) {
-            case AppendJob(WalClient client, StorageAppend append) -> {
+            case AppendJob(WalClient client, StorageAppend append, long ignored) -> {
                 if (!append.snapshot().isEmpty()) {
                     wal.mark(client.group(), new SnapshotMark(append.snapshot().id(),
                             append.snapshot().confState()));
@@ -299,8 +316,10 @@ public final class WalWriter {
         boolean hasMark = false;
         for (Job job : buffered) {
             switch (job) {
-                case AppendJob(WalClient client, StorageAppend append) ->
+                case AppendJob(WalClient client, StorageAppend append, long bytes) -> {
+                    waitingBytes.addAndGet(-bytes);
                     written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
+                }
                 case MarkJob ignored -> hasMark = true;
                 case CommitJob ignored -> {
                 }

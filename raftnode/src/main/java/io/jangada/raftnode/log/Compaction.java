@@ -46,7 +46,17 @@ final class Compaction {
     /** Notes that entries with {@code bytes} more are applied. Returns whether they are enough for a snapshot. */
     boolean applied(long bytes) {
         appliedBytes += bytes;
-        return appliedBytes > parts.logBytesMax();
+        return appliedBytes > parts.logBytesMax() && appliedBytes > snapshotWorthBytes();
+    }
+
+    /*
+     * A snapshot should free a quarter of what it writes, or a large state keeps the disk busy (Raft thesis 5.1.3 weighs the same). Most of
+     * the log's room stays for members that lag.
+     */
+    private long snapshotWorthBytes() {
+        long roomBytes = parts.host().writer().closedBytesMax()
+                / parts.host().logMemory().logCount();
+        return Math.min(parts.snapshots().stateBytes(), roomBytes) / 4;
     }
 
     /** Notes that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */

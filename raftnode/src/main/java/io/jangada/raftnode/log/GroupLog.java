@@ -58,6 +58,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         this.fullDisks = fullDisks;
         compaction = new Compaction(parts, node, this::cut);
         parts.storage().pages().readWith(new PageReader(parts, node, compaction::force)::read);
+        parts.storage().place().wakeWith(node::entriesLoaded);
         moveFirstIndex();
     }
 

@@ -16,6 +16,8 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
@@ -27,7 +29,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
  * Recovers a group from the disk, or begins a new one.
@@ -77,7 +78,8 @@ public final class GroupRecovery {
     private final LogWriter marks;
     private final LongConsumer lost;
     private final SlabPool slabs;
-    private final LongSupplier logBytesMax;
+    private final LogMemory logMemory;
+    private final Turns turns;
     private final StoredGroup stored;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
@@ -86,12 +88,12 @@ public final class GroupRecovery {
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
             LogWriter marks) {
         this(config, machine, host.snapshots(), host.writer().stored(config.group()), marks,
-                host.losses()::add, host.slabs(), host.logBytesMax());
+                host.losses()::add, host.slabs(), host.logMemory(), host.turns());
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
             StoredGroup stored, LogWriter marks, LongConsumer lost, SlabPool slabs,
-            LongSupplier hostBytesMax) {
+            LogMemory logMemory, Turns turns) {
         this.config = config;
         this.machine = machine;
         this.snapshots = snapshots;
@@ -99,15 +101,17 @@ public final class GroupRecovery {
         this.marks = marks;
         this.lost = lost;
         this.slabs = slabs;
-        long ownBytesMax = config.limits().logBytesMax();
-        logBytesMax = () -> Math.min(ownBytesMax, hostBytesMax.getAsLong());
+        this.logMemory = logMemory;
+        this.turns = turns;
     }
 
     /** Like {@link #recover}, without a host. {@code config} names only this member, so no log is reset. */
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
         return new GroupRecovery(config, machine, snapshots, stored, marks, group -> {},
-                new SlabPool(0), () -> PAGE_BYTES).recover(() -> Snapshot.EMPTY);
+                new SlabPool(0), new LogMemory(PAGE_BYTES, () -> 1),
+                new Turns(Runnable::run, Runnable::run, peer -> false))
+                .recover(() -> Snapshot.EMPTY);
     }
 
     /**
@@ -248,7 +252,8 @@ public final class GroupRecovery {
      * applied again.
      */
     private GroupStorage storage(AppliedState applied, SnapshotSource source) throws IOException {
-        var storage = new GroupStorage(source, slabs, logBytesMax);
+        var storage = new GroupStorage(source, slabs, config.limits().logBytesMax(), logMemory,
+                turns.newPlace());
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(

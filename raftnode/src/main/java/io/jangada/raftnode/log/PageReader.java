@@ -29,7 +29,7 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
         long bytes = Math.min(PAGE_BYTES_MAX, parts.logBytesMax() / PAGES_PER_LOG);
         // Only the entries before these are committed for certain. A leader may replace later ones during the read.
         long end = parts.storage().firstIndexInMemory();
-        parts.host().logReads().execute(() -> {
+        parts.storage().place().read(() -> {
             try {
                 List<Entry> page = stored.read(from, bytes).stream()
                         .filter(entry -> entry.index() < end).toList();

@@ -27,6 +27,10 @@ import java.util.function.BooleanSupplier;
  * Receives everything that the network has for a group, and passes it to the loops. Thread-safe.
  */
 public final class Inbox {
+    /** The entries of all groups that may wait for the disk. One group stays below this, if its leader has the same heap. */
+    private static final long WAITING_BYTES_MAX = Math.min(256L << 20,
+            Runtime.getRuntime().maxMemory() / 8);
+
     private final GroupParts parts;
     private final Node node;
     private final VotingGroup votingGroup;
@@ -57,6 +61,11 @@ public final class Inbox {
     /** Takes a message from a peer. Returns false if it is dropped. */
     public boolean receive(Message message) {
         outbox.received(message);
+        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
+                && parts.host().writer().waitingBytes() > WAITING_BYTES_MAX) {
+            // A leader's window limits only its own group. The leader sends the entries again.
+            return false;
+        }
         if (message instanceof Message.Propose proposed && !isKnown(proposed)) {
             // If this entry came into the log, every member would stop, again after each restart.
             return false;

@@ -261,6 +261,11 @@ public final class Snapshots implements SnapshotSource {
         }
     }
 
+    /** About the size that it takes to make the state durable; 0 if that is unknown, or the state machine has its own storage. */
+    public long stateBytes() {
+        return isPersistent || newest == null ? 0 : newest.bytes();
+    }
+
     /** The index of a snapshot that is made for a member, which will need the entries after it; 0 if there is none. */
     public long madeIndex() {
         return madeIndex;

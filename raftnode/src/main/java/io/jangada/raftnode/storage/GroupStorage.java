@@ -14,37 +14,55 @@ import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raft.storage.Storage;
 import io.jangada.raft.storage.UnavailableException;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.Turns;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 
 /**
  * The stable log of a group (ADR 15). Memory has the newest entries, and all that are not committed. Of the older ones, this class keeps only
  * the terms and the changes of membership; {@link Pages} reads them back. Belongs to the node loop, once the group runs.
  */
 public final class GroupStorage implements Storage {
+    /** About the memory that an entry takes beyond its payload. */
+    private static final long ENTRY_BYTES = 80;
+
     private final MemoryStorage memory;
-    private final Pages pages = new Pages();
-    private final LongSupplier bytesMax;
+    private final Pages pages;
+    private final long ownBytesMax;
+    private final LogMemory hostMemory;
+    private final Turns.Place place;
     /** The first index of each term. The first key is the index before the log's first entry. */
     private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
     private final TreeSet<Long> confChanges = new TreeSet<>();
     private long firstIndex = 1;
     private long lastTerm;
+    private long applied;
+    /** The size that {@link #hostMemory} has counted for this log. */
+    private long countedBytes;
 
     /**
      * An empty log.
      *
      * @param source makes snapshots for followers whose next entry is compacted
      * @param slabs belongs to the node loop
-     * @param bytesMax the size of the committed entries in memory
+     * @param bytesMax the size of the committed entries in memory, unless {@code hostMemory} allows less
      */
-    public GroupStorage(SnapshotSource source, SlabPool slabs, LongSupplier bytesMax) {
+    public GroupStorage(SnapshotSource source, SlabPool slabs, long bytesMax,
+            LogMemory hostMemory, Turns.Place place) {
         memory = new MemoryStorage(source, slabs);
-        this.bytesMax = bytesMax;
+        pages = new Pages(place::mayRead);
+        ownBytesMax = bytesMax;
+        this.hostMemory = hostMemory;
+        this.place = place;
+    }
+
+    /** The group's place among those of its host. */
+    public Turns.Place place() {
+        return place;
     }
 
     /** The entries that were read back. */
@@ -55,6 +73,16 @@ public final class GroupStorage implements Storage {
     @Override
     public InitialState initialState() {
         return memory.initialState();
+    }
+
+    @Override
+    public boolean mayApply() {
+        return place.mayApply();
+    }
+
+    @Override
+    public boolean maySend(long peer) {
+        return place.maySend(peer);
     }
 
     @Override
@@ -129,20 +157,76 @@ public final class GroupStorage implements Storage {
             outline(added);
             memory.append(added);
         }
-        long max = bytesMax.getAsLong();
+        long max = bytesMax();
         if (memory.bytes() > max) {
             memory.pack(memory.initialState().hardState().commit());
             unloadTo(memory.indexBefore(max - max / 4 - 2 * MemoryStorage.UNPACKED_BYTES));
         }
+        shareMemory();
     }
 
     /** Appends entries that a start has read. This packs nothing, because the thread that starts a group must not use the node loop's slabs. */
     public void appendRecovered(List<Entry> read) {
         outline(read);
         memory.append(read);
-        if (memory.bytes() > bytesMax.getAsLong()) {
-            unloadTo(Math.min(memory.initialState().hardState().commit(), lastIndex()));
+        count();
+        if (memory.bytes() > bytesMax() || hostMemory.isTooMuch(memory.bytes())) {
+            unloadTo(committed());
         }
+    }
+
+    /** Notes that the apply loop gets {@code entries}. */
+    public void applying(List<Entry> entries) {
+        place.addApplying(bytes(entries));
+    }
+
+    /** Notes that the apply loop is done with {@code entries}. */
+    public void applied(List<Entry> entries) {
+        applied = Math.max(applied, entries.getLast().index());
+        place.addApplying(-bytes(entries));
+        shareMemory();
+    }
+
+    /** Leaves the memory and the turns to the other groups, because this one has stopped. */
+    public void release() {
+        unloadTo(committed());
+        pages.dropTo(Long.MAX_VALUE);
+        hostMemory.add(-countedBytes);
+        countedBytes = 0;
+        place.leave();
+    }
+
+    /* Entries that the state machine is about to get stay: they would have to be read back at once. */
+    private void shareMemory() {
+        count();
+        if (hostMemory.isTooMuch(memory.bytes())) {
+            boolean lags = applied + 1 < memory.firstIndex() || place.isApplyLoopBehind();
+            unloadTo(lags ? committed() : applied);
+        }
+    }
+
+    private void count() {
+        long bytes = memory.bytes();
+        if (bytes != countedBytes) {
+            hostMemory.add(bytes - countedBytes);
+            countedBytes = bytes;
+        }
+    }
+
+    private long bytesMax() {
+        return Math.min(ownBytesMax, hostMemory.groupBytesMax());
+    }
+
+    private long committed() {
+        return Math.min(memory.initialState().hardState().commit(), lastIndex());
+    }
+
+    private static long bytes(List<Entry> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += ENTRY_BYTES + entries.get(i).data().size();
+        }
+        return bytes;
     }
 
     private void outline(List<Entry> added) {
@@ -177,6 +261,7 @@ public final class GroupStorage implements Storage {
             } catch (CompactedException impossible) {
                 throw new InvariantViolation("memory no longer has entry " + index);
             }
+            count();
         }
     }
 
@@ -198,6 +283,8 @@ public final class GroupStorage implements Storage {
      */
     public void applySnapshot(Snapshot received) throws SnapshotOutOfDateException {
         memory.applySnapshot(received);
+        count();
+        applied = received.index();
         lastTerm = received.id().term();
         terms.clear();
         terms.put(received.index(), lastTerm);

@@ -6,6 +6,7 @@ import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.EntrySlices;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,13 @@ public final class Pages {
     private final ArrayDeque<List<Entry>> loaded = new ArrayDeque<>();
     /** The first indexes of the pages to read. The first of them is being read. */
     private final ArrayDeque<Long> wanted = new ArrayDeque<>();
+    private final BooleanSupplier mayRead;
     private LongConsumer reader = from -> {};
+
+    /** @param mayRead whether it is the group's turn to ask for pages */
+    Pages(BooleanSupplier mayRead) {
+        this.mayRead = mayRead;
+    }
 
     /** Lets {@code value} begin to read each page, from the given index on. It must call {@link #loaded} in a later task. */
     public void readWith(LongConsumer value) {
@@ -32,7 +39,7 @@ public final class Pages {
         if (page(index) != null) {
             return true;
         }
-        if (!wanted.contains(index)) {
+        if (!wanted.contains(index) && mayRead.getAsBoolean()) {
             wanted.add(index);
             if (wanted.size() == 1) {
                 reader.accept(index);

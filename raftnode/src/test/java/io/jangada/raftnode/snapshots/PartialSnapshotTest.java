@@ -17,7 +17,8 @@ import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
-import io.jangada.raftnode.host.LogReads;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
@@ -64,12 +65,13 @@ class PartialSnapshotTest {
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
                 failure -> {});
         partial = new PartialSnapshot(new HostParts(7, 1, loop, loop, disk,
-                new WalWriter(wal, loop, instruments, Long.MAX_VALUE), new LogReads(loop), store,
+                new WalWriter(wal, loop, instruments, Long.MAX_VALUE),
+                new Turns(loop, loop, peer -> false), store,
                 network,
                 new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
                 new FileWork(loops.background()), instruments,
                 random, member,
-                new SlabPool(0), () -> Long.MAX_VALUE));
+                new SlabPool(0), new LogMemory(Long.MAX_VALUE, () -> 1)));
     }
 
     @Test

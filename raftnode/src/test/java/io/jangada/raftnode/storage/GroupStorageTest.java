@@ -1,0 +1,130 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.storage.CompactedException;
+import io.jangada.raft.storage.SlabPool;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.Turns;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The logs of 200 groups share the memory and the turns of one host. */
+final class GroupStorageTest {
+    private static final int GROUPS = 200;
+    private static final long HOST_BYTES = 4 << 20;
+    private static final Bytes COMMAND = Bytes.wrap(new byte[200_000]);
+    private static final List<Entry> FIRST = List.of(new Entry(1, 1, EntryType.NORMAL, COMMAND));
+
+    private final VirtualEventLoops loops = new VirtualEventLoops();
+    private final EventLoop nodeLoop = loops.loop("node", thrown -> {
+        throw new AssertionError(thrown);
+    });
+    private final Turns turns = new Turns(nodeLoop, loops.background(), peer -> false);
+    private final LogMemory memory = new LogMemory(HOST_BYTES, () -> GROUPS);
+    private final List<GroupStorage> logs = Stream.generate(() -> new GroupStorage(
+            () -> Snapshot.EMPTY, new SlabPool(0), 64 << 20, memory, turns.newPlace()))
+            .limit(GROUPS).toList();
+    /** The groups whose entry the apply loop has got, in order. */
+    private final List<GroupStorage> applying = new ArrayList<>();
+    private int readCount;
+
+    @Test
+    void appliedEntriesLeaveMemoryOnceAllLogsTogetherAreTooLarge() {
+        for (GroupStorage log : logs) {
+            commit(log);
+            assertThat(log.firstIndexInMemory()).as("the state machine gets it first").isOne();
+            log.applying(FIRST);
+            log.applied(FIRST);
+        }
+
+        assertThat(bytes()).isBetween(HOST_BYTES - COMMAND.size(), HOST_BYTES);
+    }
+
+    @Test
+    void committedEntriesLeaveMemoryWhileTheApplyLoopIsBehind() {
+        turns.newPlace().addApplying(Turns.APPLYING_BYTES_MAX);
+
+        logs.forEach(GroupStorageTest::commit);
+
+        assertThat(bytes()).isLessThanOrEqualTo(HOST_BYTES);
+    }
+
+    @Test
+    void aStartKeepsTheSameLimit() {
+        for (GroupStorage log : logs) {
+            log.setHardState(new HardState(1, 0, 1));
+            log.appendRecovered(FIRST);
+        }
+
+        assertThat(bytes()).isLessThanOrEqualTo(HOST_BYTES);
+    }
+
+    @Test
+    void stoppedGroupsLeaveTheMemoryToTheOthers() {
+        logs.forEach(log -> log.append(FIRST));
+        assertThat(memory.isTooMuch(COMMAND.size())).isTrue();
+
+        logs.forEach(GroupStorage::release);
+
+        assertThat(memory.isTooMuch(COMMAND.size())).isFalse();
+    }
+
+    @Test
+    void aPageIsReadOnlyIfTheApplyLoopHasRoomForIt() {
+        for (GroupStorage log : logs) {
+            commit(log);
+            log.unloadTo(1);
+            Runnable wake = () -> nodeLoop.execute(() -> maybeApply(log));
+            log.place().wakeWith(wake);
+            log.pages().readWith(from -> log.place().read(() -> nodeLoop.execute(() -> {
+                readCount++;
+                log.pages().loaded(FIRST);
+                wake.run();
+            })));
+            wake.run();
+        }
+
+        loops.runFor(Duration.ofMillis(1));
+
+        assertThat(applying).hasSize((int) (Turns.APPLYING_BYTES_MAX / COMMAND.size()) + 1);
+        for (int i = 0; i < GROUPS; i++) {
+            assertThat(readCount).isEqualTo(applying.size());
+            applying.get(i).applied(FIRST);
+            loops.runFor(Duration.ofMillis(1));
+        }
+        assertThat(applying).isEqualTo(logs);
+    }
+
+    /** Asks as the core does. */
+    private void maybeApply(GroupStorage log) {
+        if (!applying.contains(log) && log.mayApply() && log.maybeLoad(1)) {
+            try {
+                log.applying(log.entries(1, 2, Long.MAX_VALUE));
+            } catch (CompactedException impossible) {
+                throw new AssertionError(impossible);
+            }
+            applying.add(log);
+        }
+    }
+
+    private static void commit(GroupStorage log) {
+        log.setHardState(new HardState(1, 0, 1));
+        log.append(FIRST);
+    }
+
+    private long bytes() {
+        return logs.stream().mapToLong(GroupStorage::bytes).sum();
+    }
+}
