@@ -7,7 +7,6 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raftnode.internal.LogTail;
-import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.BufferedInputStream;
@@ -76,7 +75,6 @@ record ExportFile(Disk disk, Path path) {
                         new BufferedOutputStream(new Output(file, stopped), BUFFER_BYTES), crc));
                 writeHead(head, out);
                 state.writeTo(out);
-                Interrupts.clear();
                 out.writeInt((int) crc.getValue());
                 out.flush();
                 file.force();

@@ -10,6 +10,7 @@ import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.internal.LogTail;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.storage.GroupStorage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ record Exporter(GroupParts parts, RaftNode<?> node, StateMachine<?> machine) {
      * @param ended completes when the group has stopped, and its loops drop all tasks
      */
     CompletableFuture<GroupExport> export(ExportFile file, CompletableFuture<Void> ended) {
-        CompletableFuture<GroupExport> done = new CompletableFuture<>();
+        CompletableFuture<GroupExport> done = new GuardedFuture<>();
         CompletableFuture<?> unusedStop = ended
                 .thenRun(() -> done.completeExceptionally(refusal("the group has stopped")));
         parts.nodeLoop().execute(() -> {

@@ -10,6 +10,7 @@ import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFileException;
+import io.jangada.raftnode.loops.Interrupts;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
@@ -33,7 +34,8 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
             return new HostNetwork(from.pluggedNetwork().get(), null);
         }
         TcpOptions options = options(from);
-        EventLoopGroup loops = NettyLoops.create(1, new DefaultThreadFactory("network"));
+        EventLoopGroup loops = NettyLoops.create(1,
+                Interrupts.sharing(new DefaultThreadFactory("network")));
         TcpRuntime runtime = new TcpRuntime(loops, from.loops().background(), from.random(),
                 InstantSource.system());
         return new HostNetwork(

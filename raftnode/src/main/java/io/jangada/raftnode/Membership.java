@@ -14,6 +14,7 @@ import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Ticker;
 import io.jangada.raftnode.membership.MemberAddresses;
 import io.jangada.raftnode.membership.MembershipCall;
@@ -310,7 +311,7 @@ public final class Membership {
     }
 
     private CompletableFuture<ChangeResult> begin(List<Step> steps) {
-        CompletableFuture<ChangeResult> future = new CompletableFuture<>();
+        CompletableFuture<ChangeResult> future = new GuardedFuture<>();
         /* The guarded loop would drop the call if the group has stopped. */
         parts.host().nodeLoop().execute(() -> begin(new MembershipCall(steps, future)));
         if (stopped.getAsBoolean()) {

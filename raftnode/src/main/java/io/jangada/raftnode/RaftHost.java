@@ -27,6 +27,7 @@ import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.QuestionNote;
 import io.jangada.raftnode.messages.Questions;
@@ -103,7 +104,7 @@ public final class RaftHost implements AutoCloseable {
     private final Map<Long, RaftNode<?>> groups = new ConcurrentHashMap<>();
     private final UnknownGroups unknownGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new GuardedFuture<>();
     /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
     private volatile boolean isClosingFiles;
 

@@ -39,7 +39,9 @@ import io.jangada.raftnode.log.FullDisks;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedLoop;
+import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Ticker;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.KnownVersions;
@@ -118,7 +120,7 @@ public final class RaftNode<R> {
      * has stopped.
      */
     private final Executor front;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new GuardedFuture<>();
 
     private RaftNode(GroupConfig config, HostParts host, StateMachine<R> machine,
             GroupRecovery.Recovered recovered, Snapshots snapshots, GroupPeers peers,
@@ -165,7 +167,8 @@ public final class RaftNode<R> {
         outbox = new Outbox(parts);
         LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
                 List.of(proposer.commands(), proposer.changes()));
-        applier = new EntryApplier<>(machine, parts.applyLoop(), config.limits(), applied.index(),
+        StateMachine<R> guarded = new GuardedMachine<>(machine);
+        applier = new EntryApplier<>(guarded, parts.applyLoop(), config.limits(), applied.index(),
                 skipped,
                 new ApplyAnswers<>(parts, votingGroup, node, proposer.commands(),
                         proposer.changes(), lost),
@@ -188,7 +191,7 @@ public final class RaftNode<R> {
                         && introductions.isWhole(votingGroup, peer),
                 this::changeMembership,
                 this::transferLeadership, stopped::get);
-        exporter = new Exporter(parts, this, machine);
+        exporter = new Exporter(parts, this, guarded);
         peers.start(applied.confState());
         snapshots.countFrom(applied.index());
         snapshots.attach(log);
@@ -327,7 +330,7 @@ public final class RaftNode<R> {
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        CompletableFuture<TransferResult> future = new CompletableFuture<>();
+        CompletableFuture<TransferResult> future = new GuardedFuture<>();
         parts.nodeLoop().execute(() -> {
             transfers.begin(node, to, ticker.now() + 2L * parts.config().electionTimeoutTicks(),
                     future);
@@ -403,7 +406,7 @@ public final class RaftNode<R> {
 
     /** The complete status of the core; on a leader, with the progress of each member. */
     public CompletableFuture<Status> coreStatus() {
-        return node.fullStatus();
+        return GuardedFuture.of(node.fullStatus());
     }
 
     /**

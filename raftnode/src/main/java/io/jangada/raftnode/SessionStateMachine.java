@@ -6,6 +6,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
+import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionTable;
 import java.io.ByteArrayOutputStream;
@@ -130,6 +131,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
             return new SessionAnswer.Answered<>(codec.decode(kept));
         }
         R result = applyNow(id, call.body());
+        Interrupts.clear();
         table.keep(session, call.number(), codec.encode(result));
         return new SessionAnswer.Answered<>(result);
     }

@@ -119,14 +119,15 @@ final class Cluster {
 
     Running startGroup(RaftHost host, long group, GroupStart how, Journal journal)
             throws IOException {
+        return new Running(host, host.start(config(host, group, how), journal), journal);
+    }
+
+    GroupConfig config(RaftHost host, long group, GroupStart how) {
         List<Member> all = new ArrayList<>(members);
         if (all.stream().noneMatch(one -> one.id() == host.memberId())) {
             all.add(new Member(host.memberId(), List.of()));
         }
-        RaftNode<Integer> node = host.start(
-                options.apply(GroupConfig.builder(group, how, all).limits(LIMITS)).build(),
-                journal);
-        return new Running(host, node, journal);
+        return options.apply(GroupConfig.builder(group, how, all).limits(LIMITS)).build();
     }
 
     /** Gives {@code told} to the member from its next start on. */

@@ -17,7 +17,6 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.gossip.SkippedEntries;
-import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotFile;
 import java.io.IOException;
@@ -185,11 +184,7 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Calls {@code then} with a snapshot of the state, on the apply loop. */
     public void takeState(Consumer<StateSnapshot> then) {
-        loop.execute(() -> {
-            StateSnapshot state = machine.snapshot();
-            Interrupts.clear();
-            then.accept(state);
-        });
+        loop.execute(() -> then.accept(machine.snapshot()));
     }
 
     private void drain() {
@@ -264,7 +259,6 @@ public final class EntryApplier<R> implements AppliedIndex {
         Envelope.check(change.context(), entry.id());
         listener.putIntoForce(entry.id(), change, result -> {
             machine.applyConfChange(entry.id(), ConfChangeEntries.plain(change), result);
-            Interrupts.clear();
             blocked = false;
             position++;
             reached = entry.index();
@@ -318,7 +312,6 @@ public final class EntryApplier<R> implements AppliedIndex {
         boolean isApplied = false;
         try {
             List<R> results = machine.apply(batch);
-            Interrupts.clear();
             isApplied = true;
             return results;
         } finally {
@@ -334,7 +327,6 @@ public final class EntryApplier<R> implements AppliedIndex {
         if (at.index() > applied) {
             try (InputStream in = file.open()) {
                 machine.restore(at, in);
-                Interrupts.clear();
             } catch (IOException e) {
                 throw new UncheckedIOException("the snapshot " + file + " cannot be restored", e);
             }

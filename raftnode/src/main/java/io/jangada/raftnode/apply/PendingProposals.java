@@ -9,7 +9,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Proposal;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.loops.Interrupts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -128,7 +127,6 @@ public final class PendingProposals<T> {
         private void end(T ending) {
             ended = true;
             future.complete(ending);
-            Interrupts.clear();
         }
     }
 

@@ -13,6 +13,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Ticker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,7 @@ public final class Proposer<R> {
             throw new IllegalArgumentException("the command has " + command.size()
                     + " bytes, more than " + parts.config().limits().proposalBytesMax());
         }
-        CompletableFuture<ProposalResult<R>> future = new CompletableFuture<>();
+        CompletableFuture<ProposalResult<R>> future = new GuardedFuture<>();
         parts.host().instruments().proposed(parts.config().group(), future);
         long sequence = commands.nextSequence();
         Proposal proposal = refusal.isPresent()
@@ -77,7 +78,7 @@ public final class Proposer<R> {
 
     /** Proposes {@code change}. */
     public CompletableFuture<MembershipResult> propose(Node node, ConfChange change) {
-        CompletableFuture<MembershipResult> future = new CompletableFuture<>();
+        CompletableFuture<MembershipResult> future = new GuardedFuture<>();
         long sequence = changes.nextSequence();
         Proposal proposal = changes.change(
                 ConfChangeEntries.seal(change, parts.memberId(), sequence), sequence, future,

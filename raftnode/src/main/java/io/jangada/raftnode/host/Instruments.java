@@ -49,11 +49,10 @@ public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
 
     private void tell(Consumer<RaftMetrics> figure) {
         try {
-            figure.accept(metrics);
+            Interrupts.clearAfter(() -> figure.accept(metrics));
         } catch (RuntimeException failed) { // A failure of the metrics must not stop the member.
             LOGGER.log(Level.WARNING, "the host's metrics failed", failed);
         }
-        Interrupts.clear();
         if (isRecorded()) {
             figure.accept(FlightEvents.METRICS);
         }
@@ -83,8 +82,7 @@ public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
     void walForced(long begunNanos, long bytes) {
         Duration duration = since(begunNanos);
         tell(told -> {
-            told.walForced(duration);
-            Interrupts.clear();
+            Interrupts.clearAfter(() -> told.walForced(duration));
             told.walWritten(bytes);
         });
     }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import io.jangada.raftnode.loops.GuardedFuture;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -22,7 +23,7 @@ public final class KnownVersions {
 
     /** Returns a future that {@link #look} completes, or {@link #stop}. */
     public CompletableFuture<Boolean> await(int version) {
-        return waiting.computeIfAbsent(version, ignored -> new CompletableFuture<>()).copy();
+        return waiting.computeIfAbsent(version, ignored -> new GuardedFuture<>()).copy();
     }
 
     public void look() {

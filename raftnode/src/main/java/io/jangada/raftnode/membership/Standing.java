@@ -187,11 +187,11 @@ public final class Standing {
     public void add(RaftObserver observer) {
         observers.add(observer);
         if (leader != 0) {
-            observer.leaderChanged(leader, term);
+            Interrupts.clearAfter(() -> observer.leaderChanged(leader, term));
         }
-        observer.roleChanged(role, term);
+        Interrupts.clearAfter(() -> observer.roleChanged(role, term));
         if (stopped) {
-            observer.stopped(failure);
+            Interrupts.clearAfter(() -> observer.stopped(failure));
         }
     }
 
@@ -203,21 +203,20 @@ public final class Standing {
         stopped = true;
         lags = false;
         this.failure = failure;
-        tell(one -> {
+        for (RaftObserver observer : observers) {
             try {
-                one.stopped(failure);
+                Interrupts.clearAfter(() -> observer.stopped(failure));
             } catch (RuntimeException unexpected) {
                 LOGGER.log(Level.WARNING, "an observer has failed while it was told that the "
                         + "group has stopped group=" + group, unexpected);
             }
-        });
+        }
     }
 
     /** Calls all observers; any thread. */
     public void tell(Consumer<RaftObserver> news) {
         for (RaftObserver observer : observers) {
-            news.accept(observer);
-            Interrupts.clear();
+            Interrupts.clearAfter(() -> news.accept(observer));
         }
     }
 }

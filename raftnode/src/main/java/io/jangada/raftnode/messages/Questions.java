@@ -7,6 +7,7 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Interrupts;
 import java.time.Duration;
 import java.util.Map;
@@ -70,7 +71,7 @@ public final class Questions {
             return CompletableFuture.completedFuture(new AskResult.Refused());
         }
         long number = numbers.incrementAndGet();
-        CompletableFuture<AskResult> future = new CompletableFuture<>();
+        CompletableFuture<AskResult> future = new GuardedFuture<>();
         open.put(number, new Open(peer, clock.nanos() + patience.toNanos(), future));
         if (closed) {
             // The closing thread may have missed this question, and no timer runs any more.
@@ -106,9 +107,8 @@ public final class Questions {
     /** Handles a question or an answer from {@code from}. Called on an event loop. */
     public void heard(long from, QuestionNote note, Consumer<Bytes> reply) {
         if (!note.isAnswer()) {
-            answerer.answer(from, note.body(), answer -> reply
-                    .accept(new QuestionNote(true, note.number(), answer).encode()));
-            Interrupts.clear();
+            Interrupts.clearAfter(() -> answerer.answer(from, note.body(), answer -> reply
+                    .accept(new QuestionNote(true, note.number(), answer).encode())));
             return;
         }
         Open asked = open.get(note.number());
@@ -121,7 +121,6 @@ public final class Questions {
         Open ended = open.remove(number);
         if (ended != null) {
             ended.future().complete(result);
-            Interrupts.clear();
         }
     }
 

@@ -9,7 +9,7 @@ import io.jangada.raftnode.apply.AppliedIndex;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.loops.GroupClock;
-import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -80,7 +80,7 @@ public final class LocalReads {
 
     /** Waits until the state machine is as recent as {@code how} demands. */
     public CompletableFuture<ReadResult> read(Consistency how) {
-        CompletableFuture<ReadResult> permit = new CompletableFuture<>();
+        CompletableFuture<ReadResult> permit = new GuardedFuture<>();
         begin(how, permit);
         return permit;
     }
@@ -91,7 +91,7 @@ public final class LocalReads {
      */
     public <T extends @Nullable Object> CompletableFuture<QueryResult<T>> read(Consistency how,
             Supplier<? extends T> query) {
-        CompletableFuture<ReadResult> permit = new CompletableFuture<>();
+        CompletableFuture<ReadResult> permit = new GuardedFuture<>();
         /*
          * This is chained before the read begins, so that the query runs on the thread that permits
          * the read.
@@ -107,7 +107,7 @@ public final class LocalReads {
 
     /** Waits until a read is linearizable, but not for the apply loop's turn. Any thread may complete the future. */
     public CompletableFuture<ReadResult> readIndex() {
-        CompletableFuture<ReadResult> permit = new CompletableFuture<>();
+        CompletableFuture<ReadResult> permit = new GuardedFuture<>();
         begin(permit, () -> joinRound(permit, false));
         return permit;
     }
@@ -232,7 +232,6 @@ public final class LocalReads {
             refuse(permit, DropReason.NOT_A_MEMBER);
         } else {
             permit.complete(new ReadResult.Ready(applier.index()));
-            Interrupts.clear();
         }
     }
 

@@ -17,7 +17,6 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotReceiver;
@@ -286,7 +285,6 @@ public final class Snapshots implements SnapshotSource {
                     durable(at);
                 });
             }
-            Interrupts.clear();
             if (fileWanted || !isPersistent) {
                 writeFile(state, fileWanted);
             }
@@ -306,7 +304,6 @@ public final class Snapshots implements SnapshotSource {
         try (SnapshotWriter out = store.begin(group, at.last(), at.confState(),
                 isPersistent ? SnapshotStore.LOG_RESERVE_BYTES : 0)) {
             state.writeTo(out);
-            Interrupts.clear();
             SnapshotFile file = out.commit();
             owner().onNodeLoop(() -> {
                 newest = file;
