@@ -3,6 +3,7 @@ package io.jangada.wal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Invariant;
 import java.nio.ByteBuffer;
@@ -139,10 +140,38 @@ final class BatchBuffer {
     void replay(LogContent content, Segment segment, long offset) {
         int at = 0;
         while (at < sealedEnd - RecordFormat.HEADER_BYTES) {
-            Invariant.check(content.replay(buffer, at, segment, offset + at),
-                    "the log has written an invalid record", offset, at);
-            at += (int) recordBytes(buffer.getInt(at + RecordFormat.BODY_BYTES_AT));
+            if (buffer.get(at + RecordFormat.TYPE_AT) == RecordFormat.ENTRY) {
+                at = replayEntries(content, segment, offset, at);
+            } else {
+                Invariant.check(content.replay(buffer, at, segment, offset + at),
+                        "the log has written an invalid record", offset, at);
+                at = after(at);
+            }
         }
+    }
+
+    /** Replays the entry at {@code start} together with the next few that continue it, which is much cheaper. Returns where they end. */
+    private int replayEntries(LogContent content, Segment segment, long offset, int start) {
+        long group = buffer.getLong(start + RecordFormat.GROUP_AT);
+        EntryId first = new EntryId(buffer.getLong(start + RecordFormat.TERM_AT),
+                buffer.getLong(start + RecordFormat.INDEX_AT));
+        int limit = Math.min(start + EntryRun.STRETCH_BYTES_MAX,
+                sealedEnd - RecordFormat.HEADER_BYTES);
+        int count = 1;
+        int at = after(start);
+        while (at < limit && buffer.get(at + RecordFormat.TYPE_AT) == RecordFormat.ENTRY
+                && buffer.getLong(at + RecordFormat.GROUP_AT) == group
+                && buffer.getLong(at + RecordFormat.TERM_AT) == first.term()
+                && buffer.getLong(at + RecordFormat.INDEX_AT) == first.index() + count) {
+            count++;
+            at = after(at);
+        }
+        content.replayed(group).replayEntries(first, count, segment, offset + start, at - start);
+        return at;
+    }
+
+    private int after(int record) {
+        return record + (int) recordBytes(buffer.getInt(record + RecordFormat.BODY_BYTES_AT));
     }
 
     void clear() {

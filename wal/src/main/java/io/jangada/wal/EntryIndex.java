@@ -33,8 +33,8 @@ final class EntryIndex {
         return has(id.index()) && runs.get(position(id.index())).first().term() == id.term();
     }
 
-    /** Adds an entry. It replaces those from its index on, and all of them if it does not connect to them. */
-    void add(EntryId id, Segment segment, long offset, long recordBytes) {
+    /** Adds {@code count} adjacent entries of one term. They replace those from {@code id} on, and all if they do not connect to them. */
+    void add(EntryId id, int count, Segment segment, long offset, long recordBytes) {
         if (!has(id.index() - 1)) {
             runs.clear();
             first = id.index();
@@ -44,7 +44,7 @@ final class EntryIndex {
         if (isEmpty() || !runs.getLast().takes(id.term(), segment)) {
             runs.add(new EntryRun(segment, id));
         }
-        runs.getLast().add(offset, recordBytes);
+        runs.getLast().add(count, offset, recordBytes);
     }
 
     private void cutAfter(long index) {

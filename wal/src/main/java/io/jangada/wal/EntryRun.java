@@ -9,9 +9,12 @@ import java.util.Arrays;
  * only the start of each part takes memory. A reader finds the others by walking from there. For one thread at a time.
  */
 final class EntryRun {
+    /** Entries that are added together begin within this distance. */
+    static final int STRETCH_BYTES_MAX = 8 << 10;
+
     /** A reader passes over at most this size of other records between two entries of a part. */
     private static final int GAP_BYTES_MAX = 4 << 10;
-    /** Each entry begins at most this far from the start of its part. */
+    /** Entries that begin further from the start of a part are not added to it. */
     private static final int PART_BYTES_MAX = 64 << 10;
 
     private static final int INDEX = 0;
@@ -57,12 +60,12 @@ final class EntryRun {
         return term == first.term() && other.header().sequence() == segment.header().sequence();
     }
 
-    /** Adds the next entry. */
-    void add(long offset, long recordBytes) {
-        last++;
+    /** Adds the next {@code count} entries, whose records are adjacent and have {@code recordBytes} together. */
+    void add(int count, long offset, long recordBytes) {
         if (offset > reach) {
             beginPart(offset);
         }
+        last += count;
         bytes += recordBytes;
         reach = Math.min(offset + recordBytes + GAP_BYTES_MAX,
                 size(partCount - 1, OFFSET) + PART_BYTES_MAX);
@@ -73,7 +76,7 @@ final class EntryRun {
         if (at == parts.length) {
             parts = Arrays.copyOf(parts, 2 * at);
         }
-        parts[at + INDEX] = Math.toIntExact(last - first.index());
+        parts[at + INDEX] = Math.toIntExact(last + 1 - first.index());
         parts[at + OFFSET] = Math.toIntExact(offset / RecordFormat.ALIGNMENT);
         parts[at + BYTES_BEFORE] = Math.toIntExact(bytes / RecordFormat.ALIGNMENT);
     }

@@ -74,7 +74,7 @@ final class LogContent {
         int bodyBytes = buffer.getInt(at + RecordFormat.BODY_BYTES_AT);
         return switch (type) {
             case RecordFormat.ENTRY -> {
-                group.replayEntry(id, segment, offset, BatchBuffer.recordBytes(bodyBytes));
+                group.replayEntries(id, 1, segment, offset, BatchBuffer.recordBytes(bodyBytes));
                 yield RecordFormat.entryType(buffer.get(at + RecordFormat.ENTRY_TYPE_AT))
                         .isPresent();
             }
@@ -89,7 +89,8 @@ final class LogContent {
         };
     }
 
-    private StoredGroup replayed(long group) {
+    /** Like {@link #group}, but quicker for the same group as before. */
+    StoredGroup replayed(long group) {
         StoredGroup last = lastGroup;
         if (last == null || last.group() != group) {
             last = group(group);

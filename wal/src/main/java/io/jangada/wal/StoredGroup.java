@@ -107,13 +107,15 @@ public final class StoredGroup {
     }
 
     /**
-     * Adds an entry, which replaces the entries from its index on. There may be a gap before it: if
-     * the missing entries were purged, the mark that covers them follows later.
+     * Adds adjacent entries of one term, which replace those from {@code first} on. There may be a gap
+     * before them: if the missing entries were purged, the mark that covers them follows later. Either
+     * the current mark covers all of them, or none.
      */
-    synchronized void replayEntry(EntryId id, Segment segment, long offset, long recordBytes) {
-        segmentIndexMax = Math.max(segmentIndexMax, id.index());
-        if (id.index() > mark.index()) {
-            entries.add(id, segment, offset, recordBytes);
+    synchronized void replayEntries(EntryId first, int count, Segment segment, long offset,
+            long recordBytes) {
+        segmentIndexMax = Math.max(segmentIndexMax, first.index() + count - 1);
+        if (first.index() > mark.index()) {
+            entries.add(first, count, segment, offset, recordBytes);
         }
     }
 
