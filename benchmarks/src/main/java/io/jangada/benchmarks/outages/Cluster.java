@@ -25,6 +25,7 @@ final class Cluster implements AutoCloseable {
     private final Map<Integer, Process> processes = new TreeMap<>();
     private final List<Relay> relays = new ArrayList<>();
     private final List<Client> clients;
+    private int generation;
 
     /** A cluster that does not run yet. Its members keep their files and logs in {@code home}. */
     Cluster(List<String> program, Path home, int basePort, int valueBytes) {
@@ -47,13 +48,17 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    void lossy(boolean now) {
-        relays.forEach(relay -> relay.lossy(now));
+    /** The relay in front of each member; none before {@link #addRelays}. */
+    List<Relay> relays() {
+        return List.copyOf(relays);
     }
 
-    /** Starts the members that do not run, and waits until each takes writes. */
+    /** Starts the members that do not run, and waits until each takes writes. After a crash, all start without data. */
     void startAll() throws IOException, InterruptedException {
-        processes.values().removeIf(process -> !process.isAlive());
+        if (crashed() > 0) {
+            killAll();
+            generation++;
+        }
         for (int member = 0; member < MEMBERS; member++) {
             if (!processes.containsKey(member)) {
                 processes.put(member, start(member));
@@ -70,7 +75,7 @@ final class Cluster implements AutoCloseable {
     private Process start(int member) throws IOException {
         List<String> words = new ArrayList<>(program);
         words.addAll(List.of("--name", "m" + member,
-                "--data-dir", home.resolve("m" + member).toString(),
+                "--data-dir", home.resolve("m" + member + "-" + generation).toString(),
                 "--listen-client-urls", url(clientPort(member)),
                 "--advertise-client-urls", url(clientPort(member)),
                 "--listen-peer-urls", url(peerPort(member)),
@@ -106,6 +111,10 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    private void killAll() {
+        IntStream.range(0, MEMBERS).forEach(this::kill);
+    }
+
     private void pauseBefore(long endNanos, String problem)
             throws IOException, InterruptedException {
         if (System.nanoTime() - endNanos > 0) {
@@ -133,7 +142,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        IntStream.range(0, MEMBERS).forEach(this::kill);
+        killAll();
         for (Relay relay : relays) {
             relay.close();
         }

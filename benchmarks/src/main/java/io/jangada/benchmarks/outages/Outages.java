@@ -25,7 +25,7 @@ public final class Outages implements Callable<Integer> {
     private static final Duration LOSSY = Duration.ofSeconds(1);
     private static final Duration AFTER = Duration.ofSeconds(3);
 
-    @Option(names = "--fault", defaultValue = "KILL", description = "KILL: SIGKILL for the leader. DROP: half of the bytes between the members are dropped for 1 s (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--fault", defaultValue = "KILL", description = "KILL: SIGKILL for the leader. DROP: half of the bytes between the members are dropped for 1 s. DROP_AT_PORT: the same, but only at the leader's port (default: ${DEFAULT-VALUE}).")
     private Fault fault = Fault.KILL;
 
     @Option(names = "--runs", defaultValue = "10", description = "Faults for each cluster (default: ${DEFAULT-VALUE}).")
@@ -80,7 +80,7 @@ public final class Outages implements Callable<Integer> {
                 Cluster ours = new Cluster(List.of(jangada, "server"),
                         Files.createDirectory(home.resolve("jangada")), basePort + Cluster.PORTS,
                         valueBytes)) {
-            if (fault == Fault.DROP) {
+            if (fault != Fault.KILL) {
                 theirs.addRelays();
                 ours.addRelays();
             }
@@ -108,15 +108,18 @@ public final class Outages implements Callable<Integer> {
             long beginNanos = System.nanoTime();
             switch (fault) {
                 case KILL -> cluster.kill(leader);
-                case DROP -> {
-                    cluster.lossy(true);
-                    Thread.sleep(LOSSY);
-                    cluster.lossy(false);
-                }
+                case DROP -> dropAt(cluster.relays());
+                case DROP_AT_PORT -> dropAt(List.of(cluster.relays().get(leader)));
             }
             Thread.sleep(AFTER);
             return writers.longestGapSince(beginNanos);
         }
+    }
+
+    private static void dropAt(List<Relay> relays) throws InterruptedException {
+        relays.forEach(relay -> relay.lossy(true));
+        Thread.sleep(LOSSY);
+        relays.forEach(relay -> relay.lossy(false));
     }
 
     private static double median(long[] values) {
