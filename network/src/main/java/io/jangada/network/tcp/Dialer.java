@@ -7,8 +7,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
+import java.net.ConnectException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dialer {
     private static final long NO_GROUP = 0;
-    /** The system's text for ECONNREFUSED. The exception's type is the same for a timeout. */
-    private static final String REFUSED = "Connection refused";
 
     /**
      * The caller that wants a connection. The event loop calls exactly one of {@link #established}
@@ -115,6 +115,14 @@ final class Dialer {
     }
 
     /**
+     * Whether the other end has refused the connection. The message does not tell, because the system translates it. A few rare errors
+     * have the same type.
+     */
+    static boolean isRefusal(Throwable failure) {
+        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
+    }
+
+    /**
      * An attempt, which tries one address after the other until one leads to the peer. Belongs to
      * its event loop.
      */
@@ -192,7 +200,7 @@ final class Dialer {
                 } else {
                     String reason = reason(result.cause());
                     onLoop(() -> {
-                        if (!done && reason.contains(REFUSED)) {
+                        if (!done && isRefusal(result.cause())) {
                             attempt.refusedAt(address);
                         }
                         current.closed(reason);

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.RecordingListener;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.InstantSource;
@@ -124,6 +127,13 @@ class DialerTest {
         awaitFailure(link, NOBODYS);
         link.close().sync();
         assertThat(heard.gone).containsExactly(2L);
+    }
+
+    @Test
+    void aRefusalCountsInAnyLanguage() {
+        assertThat(Dialer.isRefusal(new ConnectException("Conexão recusada"))).isTrue();
+        assertThat(Dialer.isRefusal(new ConnectTimeoutException())).isFalse();
+        assertThat(Dialer.isRefusal(new NoRouteToHostException())).isFalse();
     }
 
     @Test
