@@ -159,10 +159,22 @@ public final class GroupStorage implements Storage {
         }
         long max = bytesMax();
         if (memory.bytes() > max) {
-            memory.pack(memory.initialState().hardState().commit());
-            unloadTo(memory.indexBefore(max - max / 4 - 2 * MemoryStorage.UNPACKED_BYTES));
+            shrinkTo(max - max / 4);
         }
         shareMemory();
+    }
+
+    private void shrinkTo(long keptBytes) {
+        long packedBytes = keptBytes - 2 * MemoryStorage.UNPACKED_BYTES;
+        if (packedBytes > 0) {
+            memory.pack(memory.initialState().hardState().commit());
+            unloadTo(memory.indexBefore(packedBytes));
+            return;
+        }
+        // The entries that are never packed would exceed so small a limit by themselves.
+        while (memory.bytes() > keptBytes && memory.firstIndex() <= committed()) {
+            unloadTo(memory.firstIndex() + (committed() - memory.firstIndex()) / 4);
+        }
     }
 
     /** Appends entries that a start has read. This packs nothing, because the thread that starts a group must not use the node loop's slabs. */
