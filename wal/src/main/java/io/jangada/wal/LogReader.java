@@ -23,7 +23,7 @@ final class LogReader implements Closeable {
     private final Disk disk;
     private final Path directory;
     private final LogContent content;
-    private Wal.@Nullable ActiveSegment active;
+    private @Nullable ActiveSegment active;
     private long nextSequence;
     private long nextBatch;
     private long lastBatchStart;
@@ -62,7 +62,7 @@ final class LogReader implements Closeable {
         return content;
     }
 
-    Wal.ActiveSegment active() {
+    ActiveSegment active() {
         if (active == null) {
             throw new IllegalStateException("no log in " + directory);
         }
@@ -95,7 +95,7 @@ final class LogReader implements Closeable {
     }
 
     /** Sets the first segment of a new log. */
-    void begin(Wal.ActiveSegment first) {
+    void begin(ActiveSegment first) {
         active = first;
         nextBatch = 2;
         lastBatchIsEmpty = true;
@@ -110,7 +110,7 @@ final class LogReader implements Closeable {
      * perhaps the file name that lists the segments.
      */
     void cut() throws IOException {
-        Wal.ActiveSegment segment = active();
+        ActiveSegment segment = active();
         DiskFile file = segment.file();
         ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
         for (long at = lastBatchStart; at < segment.end(); at += PIECE_BYTES) {
@@ -125,7 +125,7 @@ final class LogReader implements Closeable {
     /*
      * Works block by block: if the disk is full, there is no room for blanks in holes of the file.
      */
-    private static void blank(Wal.ActiveSegment segment, long to) throws IOException {
+    private static void blank(ActiveSegment segment, long to) throws IOException {
         Blank blank = segment.format().blank();
         ByteBuffer block = ByteBuffer.allocate(RecordFormat.BLOCK_BYTES);
         ByteBuffer blanks = blank.bytes(RecordFormat.BLOCK_BYTES);
@@ -263,7 +263,7 @@ final class LogReader implements Closeable {
         lastBatchStart = scan.lastBatchStart();
         nextBatch = scan.nextBatch();
         lastBatchIsEmpty = scan.lastIsEmpty();
-        active = new Wal.ActiveSegment(segment, file, header.format(), scan.end());
+        active = new ActiveSegment(segment, file, header.format(), scan.end());
     }
 
     private SegmentHeader header(long sequence, WalIdentity identity) throws IOException {

@@ -67,7 +67,7 @@ final class SegmentDraft implements Closeable {
      * Makes the segment durable, and then gives it its name. This replaces the segment of an earlier attempt. The log only uses the segment
      * after the directory's range file includes it. So the next start would notice if the segment were lost.
      */
-    Wal.ActiveSegment name() throws IOException {
+    ActiveSegment name() throws IOException {
         Path directory = Objects.requireNonNull(segment.path().getParent());
         file.write(segment.header().encode(), 0);
         file.force();
@@ -75,7 +75,7 @@ final class SegmentDraft implements Closeable {
         disk.syncDirectory(directory);
         SegmentRange.endAt(disk, directory, segment.header().sequence());
         isNamed = true;
-        return new Wal.ActiveSegment(segment, file, format, end);
+        return new ActiveSegment(segment, file, format, end);
     }
 
     /** Closes the file, unless it has become the active segment. */

@@ -3,15 +3,9 @@ package io.jangada.wal;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
-import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.Disk;
-import io.jangada.wal.disk.DiskFile;
-import io.jangada.wal.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,72 +34,21 @@ import org.jspecify.annotations.Nullable;
  * writes the whole batch again.
  */
 public final class Wal implements Closeable {
-    private static final Logger LOGGER = System.getLogger(Wal.class.getName());
-    /** The size of the first segment. A new member waits until it is allocated. */
-    private static final long FIRST_SEGMENT_BYTES = 8L << 20;
     private static final int SEGMENTS_PER_GROUP = 4;
     /** The size of a reset with its mark and hard state, for up to some thousand members. */
     private static final int RESET_BYTES = 64 << 10;
 
-    private final Disk disk;
-    private final Path directory;
     private final WalConfig config;
-    private final DirectoryLock lock;
-    private final SegmentPreparer preparer;
+    private final Segments segments;
     private final LogContent content;
-    private final boolean isNew;
-    private final long cutBytes;
     private final Map<Long, GroupTail> tails = new HashMap<>();
     private final BatchBuffer buffer = new BatchBuffer();
     private @Nullable GroupTail lastTail;
-    private ActiveSegment active;
-    private long nextBatch;
-    private boolean lastBatchIsEmpty;
-    private long writtenBytes;
-    /** Whether the last write found no room, and may have written a part of the batch. */
-    private boolean waitsForRoom;
-    /**
-     * Whether the next segment may already have its name. Its header tells where the active segment
-     * ends, so the log must write nothing more to the active one.
-     */
-    private boolean mustRoll;
-    private @Nullable IOException failure;
-    private boolean closed;
 
-    /** The segment in use; {@code end} is the position of the next batch. */
-    record ActiveSegment(Segment segment, DiskFile file, RecordFormat format, long end) {
-
-        ActiveSegment endingAt(long newEnd) {
-            return new ActiveSegment(segment, file, format, newEnd);
-        }
-
-        SegmentHeader header() {
-            return segment.header();
-        }
-
-        Path path() {
-            return segment.path();
-        }
-
-        long fileBytes() {
-            return header().fileBytes();
-        }
-    }
-
-    private Wal(Disk disk, WalConfig config, DirectoryLock lock, SegmentPreparer preparer,
-            LogReader found, boolean isNew) {
-        this.disk = disk;
-        this.directory = preparer.directory();
+    private Wal(WalConfig config, Segments segments) {
         this.config = config;
-        this.lock = lock;
-        this.preparer = preparer;
-        this.active = found.active();
-        this.nextBatch = found.nextBatch();
-        this.lastBatchIsEmpty = found.lastBatchIsEmpty();
-        this.mustRoll = found.hasUnusedSegment();
-        this.content = found.content();
-        this.cutBytes = found.cutBytes();
-        this.isNew = isNew;
+        this.segments = segments;
+        content = segments.content();
     }
 
     /** Like the other {@code open}, but the calling thread allocates the segments. */
@@ -132,9 +75,10 @@ public final class Wal implements Closeable {
             Executor background) throws IOException {
         Wal wal = openLazily(disk, directory, config, identity, background);
         try {
-            return new WalRecovery(wal, readAll(wal.groups()), wal.cutBytes, wal.isNew);
+            return new WalRecovery(wal, readAll(wal.groups()), wal.segments.cutBytes(),
+                    wal.isNew());
         } catch (IOException failed) {
-            wal.failure = failed;
+            wal.segments.fail(failed);
             wal.close();
             throw failed;
         }
@@ -147,45 +91,7 @@ public final class Wal implements Closeable {
      */
     public static Wal openLazily(Disk disk, Path directory, WalConfig config, WalIdentity identity,
             Executor background) throws IOException {
-        disk.createDirectories(directory);
-        DirectoryLock lock = disk.lock(directory);
-        boolean opened = false;
-        try {
-            protect(disk, directory);
-            var preparer = new SegmentPreparer(disk, directory, config.segmentBytes(), background);
-            try (LogReader found = LogReader.read(disk, directory, config, identity)) {
-                preparer.discard();
-                boolean isNew = found.isEmpty();
-                if (isNew) {
-                    var header = new SegmentHeader(SegmentHeader.VERSION, identity,
-                            found.nextSequence(), 0, 1,
-                            Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES));
-                    try (var first = new SegmentDraft(disk, preparer, header)) {
-                        first.write(new BatchBuffer());
-                        found.begin(first.name());
-                    }
-                } else {
-                    found.cut();
-                }
-                Wal wal = new Wal(disk, config, lock, preparer, found, isNew);
-                wal.leaveOldFormat();
-                found.keepActiveOpen();
-                opened = true;
-                return wal;
-            }
-        } finally {
-            if (!opened) {
-                lock.close();
-            }
-        }
-    }
-
-    private static void protect(Disk disk, Path directory) throws IOException {
-        for (String name : disk.list(directory)) {
-            if (name.contains(SegmentHeader.SUFFIX)) { // This includes segments of damaged logs.
-                disk.protect(directory.resolve(name));
-            }
-        }
+        return new Wal(config, Segments.open(disk, directory, config, identity, background));
     }
 
     /**
@@ -235,7 +141,7 @@ public final class Wal implements Closeable {
 
     /** Whether this log was begun when it was opened. */
     public boolean isNew() {
-        return isNew;
+        return segments.isNew();
     }
 
     /** The groups of this log, in ascending order. Any thread. */
@@ -255,7 +161,7 @@ public final class Wal implements Closeable {
 
     /** The size of all batches that were written since the log was opened. */
     public long writtenBytes() {
-        return writtenBytes;
+        return segments.writtenBytes();
     }
 
     /**
@@ -274,7 +180,7 @@ public final class Wal implements Closeable {
      *     again
      */
     public void append(long group, HardState hardState, List<Entry> entries) throws WalException {
-        checkAlive();
+        segments.checkAlive();
         GroupTail tail = tail(group);
         check(tail, hardState, entries);
         if (hardState.isEmpty() && entries.isEmpty()) {
@@ -285,12 +191,12 @@ public final class Wal implements Closeable {
             int to = endOfPart(entries, from);
             for (int i = from; i < to; i++) {
                 Entry entry = entries.get(i);
-                buffer.entry(group, entry, active.format());
+                buffer.entry(group, entry, segments.format());
                 tail.appended(entry.index());
             }
             if (!hardState.isEmpty()) {
                 HardState reached = upTo(tail.lastIndex(), hardState);
-                buffer.hardState(group, reached, tail.lastIndex(), active.format());
+                buffer.hardState(group, reached, tail.lastIndex(), segments.format());
             }
             from = to;
         } while (from < entries.size());
@@ -331,14 +237,14 @@ public final class Wal implements Closeable {
      * @throws WalFullException as {@link #append} does
      */
     public void mark(long group, SnapshotMark mark) throws WalException {
-        checkAlive();
+        segments.checkAlive();
         int bodyBytes = ConfStateCodec.bytes(mark.confState());
         checkRecordBytes(bodyBytes);
         GroupTail tail = tail(group);
         tail.checkMark(mark);
         reserve(BatchBuffer.recordBytes(bodyBytes));
         tail.marked(mark);
-        buffer.mark(group, mark, active.format());
+        buffer.mark(group, mark, segments.format());
     }
 
     /**
@@ -351,11 +257,11 @@ public final class Wal implements Closeable {
      * @throws WalFullException as {@link #append} does
      */
     public void reset(long group) throws WalException {
-        checkAlive();
+        segments.checkAlive();
         GroupTail tail = tail(group);
         reserve(RESET_BYTES);
         tail.reset();
-        buffer.reset(group, active.format());
+        buffer.reset(group, segments.format());
     }
 
     /**
@@ -404,20 +310,9 @@ public final class Wal implements Closeable {
      * @throws WalFailedException if a write or a force has failed, now or earlier
      */
     public void force() throws WalException {
-        checkAlive();
-        if (buffer.isEmpty()) {
-            return;
-        }
-        waitsForRoom = true;
-        if (!buffer.isSealed() && !fitsActiveSegment()) {
-            roll(Rewrite.choose(content, config.segmentBytes()));
-        }
-        writeBatch();
-        waitsForRoom = false;
-        // This begins early, because a busy log may fill a segment faster than the next one can be
-        // prepared. But a rarely used log should have only one segment.
-        if (active.end() > active.fileBytes() / 16) {
-            preparer.prepare();
+        segments.checkAlive();
+        if (!buffer.isEmpty()) {
+            segments.write(buffer);
         }
     }
 
@@ -427,7 +322,7 @@ public final class Wal implements Closeable {
      * outdated.
      */
     public boolean isLow() {
-        return active.end() > active.fileBytes() / 2 && preparer.isFull();
+        return segments.isLow();
     }
 
     /**
@@ -437,13 +332,8 @@ public final class Wal implements Closeable {
      * @throws WalFailedException if the log has failed, or a deletion has
      */
     public void purge() throws WalException {
-        checkAlive();
-        try {
-            content.takeUnneeded().forEach(segment -> preparer.remove(segment.path()));
-            preparer.checkRemoved();
-        } catch (IOException e) {
-            throw failed("deleting old segments in " + directory, e);
-        }
+        segments.checkAlive();
+        segments.purge();
     }
 
     /**
@@ -453,43 +343,7 @@ public final class Wal implements Closeable {
      */
     @Override
     public void close() throws IOException {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        buffer.clear();
-        try {
-            if (failure == null) {
-                preparer.discard();
-                if (!waitsForRoom) {
-                    endCleanly();
-                }
-            } else {
-                preparer.abandon();
-            }
-        } finally {
-            try {
-                active.file().close();
-            } finally {
-                lock.close();
-            }
-        }
-    }
-
-    private void endCleanly() throws WalFailedException {
-        buffer.padding(active.format());
-        if (!lastBatchIsEmpty && fitsActiveSegment()) {
-            try {
-                writeBatch();
-            } catch (WalFullException ignored) {
-                // The next start cuts an incomplete empty batch.
-            }
-        }
-    }
-
-    /** Whether the active segment can take the buffered records. */
-    private boolean fitsActiveSegment() {
-        return !mustRoll && active.end() + buffer.sealedBytes() <= active.fileBytes();
+        segments.close(buffer);
     }
 
     private void check(GroupTail tail, HardState hardState, List<Entry> entries) {
@@ -523,91 +377,6 @@ public final class Wal implements Closeable {
         }
     }
 
-    /*
-     * If there was no room, this writes the same bytes again, all of them, and then forces them. So
-     * each sector has either its old or its new content, whatever an earlier attempt has written,
-     * and the next force covers everything that a failed one has dropped.
-     */
-    private void writeBatch() throws WalFailedException, WalFullException {
-        int bytes = buffer.seal(active.format(), active.end(), nextBatch).remaining();
-        ByteBuffer batch = buffer.withBlanks(active.format(), active.end(), active.fileBytes());
-        long end = active.end() + bytes;
-        try {
-            active.file().write(batch, active.end());
-            active.file().force();
-        } catch (DiskFullException e) {
-            throw new WalFullException("no room for the log in " + directory, e);
-        } catch (IOException e) {
-            throw failed("writing to " + active.path() + " at byte " + active.end(), e);
-        }
-        buffer.replay(content, active.segment(), active.end());
-        active = active.endingAt(end);
-        writtenBytes += bytes;
-        nextBatch++;
-        lastBatchIsEmpty = false;
-        buffer.clear();
-    }
-
-    /** Continues in a segment with the current format, if there is room for one. */
-    private void leaveOldFormat() throws WalException {
-        if (active.header().version() < SegmentHeader.VERSION) {
-            try {
-                roll(Rewrite.NONE);
-            } catch (WalFullException ignored) {
-                // The next force tries again, if the old segment cannot take its batch.
-            }
-        }
-    }
-
-    private void roll(Rewrite rewrite) throws WalException {
-        try {
-            try {
-                beginSegment(rewrite);
-            } catch (DiskFullException | WalCorruptException notCopied) {
-                if (rewrite.groups().isEmpty()) {
-                    throw notCopied;
-                }
-                LOGGER.log(Level.WARNING,
-                        "old entries not rewritten, the log keeps their segments: "
-                                + notCopied.getMessage());
-                beginSegment(Rewrite.NONE);
-            }
-        } catch (DiskFullException e) {
-            throw new WalFullException("no room for the next segment in " + directory, e);
-        } catch (IOException e) {
-            throw failed("beginning a segment in " + directory, e);
-        }
-    }
-
-    private void beginSegment(Rewrite rewrite) throws IOException {
-        BatchBuffer checkpoint = new BatchBuffer();
-        for (StoredGroup group : groups()) {
-            if (!group.isEmpty()) {
-                checkpoint.mark(group.group(), group.mark(), active.format());
-                checkpoint.hardState(group.group(), group.hardState(), group.lastIndex(),
-                        active.format());
-            }
-        }
-        long needed = SegmentHeader.BYTES + rewrite.bytes() + checkpoint.sealedBytes()
-                + buffer.sealedBytes();
-        var header = new SegmentHeader(SegmentHeader.VERSION, active.header().identity(),
-                active.header().sequence() + 1, active.end(), nextBatch,
-                Math.max(needed, config.segmentBytes()));
-        try (var draft = new SegmentDraft(disk, preparer, header)) {
-            mustRoll = true;
-            LogContent copies = new LogContent(disk);
-            draft.write(checkpoint);
-            rewrite.writeTo(draft, copies);
-            ActiveSegment next = draft.name();
-            active.file().close();
-            content.endSegment(active.segment());
-            content.rewritten(copies);
-            active = next;
-            nextBatch = draft.nextBatch();
-            mustRoll = false;
-        }
-    }
-
     private GroupTail tail(long group) {
         GroupTail last = lastTail;
         if (last == null || last.group() != group) {
@@ -615,20 +384,5 @@ public final class Wal implements Closeable {
             lastTail = last;
         }
         return last;
-    }
-
-    private void checkAlive() throws WalFailedException {
-        if (failure != null) {
-            throw new WalFailedException("the log in " + directory + " has failed before", failure);
-        }
-        if (closed) {
-            throw new IllegalStateException("the log in " + directory + " is closed");
-        }
-    }
-
-    private WalFailedException failed(String attempt, IOException cause) {
-        failure = cause;
-        return new WalFailedException(attempt + " failed: " + cause.getMessage()
-                + "; the member must stop and recover from its disk", cause);
     }
 }

@@ -1,0 +1,303 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.wal;
+
+import io.jangada.wal.disk.DirectoryLock;
+import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segment files of a {@link Wal}. It opens them, writes batches to the last one, begins the next one, and deletes old ones. After a
+ * failure it accepts nothing more. Belongs to the log's thread, which it blocks.
+ */
+final class Segments {
+    private static final Logger LOGGER = System.getLogger(Wal.class.getName());
+    /** The size of the first segment. A new member waits until it is allocated. */
+    private static final long FIRST_SEGMENT_BYTES = 8L << 20;
+
+    private final Disk disk;
+    private final Path directory;
+    private final WalConfig config;
+    private final DirectoryLock lock;
+    private final SegmentPreparer preparer;
+    private final LogContent content;
+    private final boolean isNew;
+    private final long cutBytes;
+    private ActiveSegment active;
+    private long nextBatch;
+    private boolean lastBatchIsEmpty;
+    private long writtenBytes;
+    /** Whether the last write found no room, and may have written a part of the batch. */
+    private boolean waitsForRoom;
+    /**
+     * Whether the next segment may already have its name. Its header tells where the active segment
+     * ends, so the log must write nothing more to the active one.
+     */
+    private boolean mustRoll;
+    private @Nullable IOException failure;
+    private boolean closed;
+
+    private Segments(Disk disk, WalConfig config, DirectoryLock lock, SegmentPreparer preparer,
+            LogReader found, boolean isNew) {
+        this.disk = disk;
+        this.directory = preparer.directory();
+        this.config = config;
+        this.lock = lock;
+        this.preparer = preparer;
+        this.active = found.active();
+        this.nextBatch = found.nextBatch();
+        this.lastBatchIsEmpty = found.lastBatchIsEmpty();
+        this.mustRoll = found.hasUnusedSegment();
+        this.content = found.content();
+        this.cutBytes = found.cutBytes();
+        this.isNew = isNew;
+    }
+
+    /** See {@link Wal#openLazily}. */
+    static Segments open(Disk disk, Path directory, WalConfig config, WalIdentity identity,
+            Executor background) throws IOException {
+        disk.createDirectories(directory);
+        DirectoryLock lock = disk.lock(directory);
+        boolean opened = false;
+        try {
+            protect(disk, directory);
+            var preparer = new SegmentPreparer(disk, directory, config.segmentBytes(), background);
+            try (LogReader found = LogReader.read(disk, directory, config, identity)) {
+                preparer.discard();
+                boolean isNew = found.isEmpty();
+                if (isNew) {
+                    var header = new SegmentHeader(SegmentHeader.VERSION, identity,
+                            found.nextSequence(), 0, 1,
+                            Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES));
+                    try (var first = new SegmentDraft(disk, preparer, header)) {
+                        first.write(new BatchBuffer());
+                        found.begin(first.name());
+                    }
+                } else {
+                    found.cut();
+                }
+                var segments = new Segments(disk, config, lock, preparer, found, isNew);
+                segments.leaveOldFormat();
+                found.keepActiveOpen();
+                opened = true;
+                return segments;
+            }
+        } finally {
+            if (!opened) {
+                lock.close();
+            }
+        }
+    }
+
+    private static void protect(Disk disk, Path directory) throws IOException {
+        for (String name : disk.list(directory)) {
+            if (name.contains(SegmentHeader.SUFFIX)) { // This includes segments of damaged logs.
+                disk.protect(directory.resolve(name));
+            }
+        }
+    }
+
+    LogContent content() {
+        return content;
+    }
+
+    boolean isNew() {
+        return isNew;
+    }
+
+    long cutBytes() {
+        return cutBytes;
+    }
+
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /** The format of records in the segment in use. */
+    RecordFormat format() {
+        return active.format();
+    }
+
+    /** Makes {@code buffer} durable and clears it: see {@link Wal#force}. */
+    void write(BatchBuffer buffer) throws WalException {
+        waitsForRoom = true;
+        if (!buffer.isSealed() && !fitsActiveSegment(buffer)) {
+            roll(Rewrite.choose(content, config.segmentBytes()), buffer);
+        }
+        writeBatch(buffer);
+        waitsForRoom = false;
+        // This begins early, because a busy log may fill a segment faster than the next one can be
+        // prepared. But a rarely used log should have only one segment.
+        if (active.end() > active.fileBytes() / 16) {
+            preparer.prepare();
+        }
+    }
+
+    /** See {@link Wal#isLow}. */
+    boolean isLow() {
+        return active.end() > active.fileBytes() / 2 && preparer.isFull();
+    }
+
+    /** See {@link Wal#purge}. */
+    void purge() throws WalFailedException {
+        try {
+            content.takeUnneeded().forEach(segment -> preparer.remove(segment.path()));
+            preparer.checkRemoved();
+        } catch (IOException e) {
+            throw failed("deleting old segments in " + directory, e);
+        }
+    }
+
+    /** Drops the records in {@code buffer}, and closes the files: see {@link Wal#close}. */
+    void close(BatchBuffer buffer) throws IOException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        buffer.clear();
+        try {
+            if (failure == null) {
+                preparer.discard();
+                if (!waitsForRoom) {
+                    endCleanly(buffer);
+                }
+            } else {
+                preparer.abandon();
+            }
+        } finally {
+            try {
+                active.file().close();
+            } finally {
+                lock.close();
+            }
+        }
+    }
+
+    private void endCleanly(BatchBuffer buffer) throws WalFailedException {
+        buffer.padding(active.format());
+        if (!lastBatchIsEmpty && fitsActiveSegment(buffer)) {
+            try {
+                writeBatch(buffer);
+            } catch (WalFullException ignored) {
+                // The next start cuts an incomplete empty batch.
+            }
+        }
+    }
+
+    /** Whether the active segment can take the buffered records. */
+    private boolean fitsActiveSegment(BatchBuffer buffer) {
+        return !mustRoll && active.end() + buffer.sealedBytes() <= active.fileBytes();
+    }
+
+    /*
+     * If there was no room, this writes the same bytes again, all of them, and then forces them. So
+     * each sector has either its old or its new content, whatever an earlier attempt has written,
+     * and the next force covers everything that a failed one has dropped.
+     */
+    private void writeBatch(BatchBuffer buffer) throws WalFailedException, WalFullException {
+        int bytes = buffer.seal(active.format(), active.end(), nextBatch).remaining();
+        ByteBuffer batch = buffer.withBlanks(active.format(), active.end(), active.fileBytes());
+        long end = active.end() + bytes;
+        try {
+            active.file().write(batch, active.end());
+            active.file().force();
+        } catch (DiskFullException e) {
+            throw new WalFullException("no room for the log in " + directory, e);
+        } catch (IOException e) {
+            throw failed("writing to " + active.path() + " at byte " + active.end(), e);
+        }
+        buffer.replay(content, active.segment(), active.end());
+        active = active.endingAt(end);
+        writtenBytes += bytes;
+        nextBatch++;
+        lastBatchIsEmpty = false;
+        buffer.clear();
+    }
+
+    /** Continues in a segment with the current format, if there is room for one. */
+    private void leaveOldFormat() throws WalException {
+        if (active.header().version() < SegmentHeader.VERSION) {
+            try {
+                roll(Rewrite.NONE, new BatchBuffer());
+            } catch (WalFullException ignored) {
+                // The next force tries again, if the old segment cannot take its batch.
+            }
+        }
+    }
+
+    /** Begins the next segment, with room for {@code buffer}. */
+    private void roll(Rewrite rewrite, BatchBuffer buffer) throws WalException {
+        try {
+            try {
+                beginSegment(rewrite, buffer);
+            } catch (DiskFullException | WalCorruptException notCopied) {
+                if (rewrite.groups().isEmpty()) {
+                    throw notCopied;
+                }
+                LOGGER.log(Level.WARNING,
+                        "old entries not rewritten, the log keeps their segments: "
+                                + notCopied.getMessage());
+                beginSegment(Rewrite.NONE, buffer);
+            }
+        } catch (DiskFullException e) {
+            throw new WalFullException("no room for the next segment in " + directory, e);
+        } catch (IOException e) {
+            throw failed("beginning a segment in " + directory, e);
+        }
+    }
+
+    private void beginSegment(Rewrite rewrite, BatchBuffer buffer) throws IOException {
+        BatchBuffer checkpoint = new BatchBuffer();
+        for (StoredGroup group : content.groups()) {
+            if (!group.isEmpty()) {
+                checkpoint.mark(group.group(), group.mark(), active.format());
+                checkpoint.hardState(group.group(), group.hardState(), group.lastIndex(),
+                        active.format());
+            }
+        }
+        long needed = SegmentHeader.BYTES + rewrite.bytes() + checkpoint.sealedBytes()
+                + buffer.sealedBytes();
+        var header = new SegmentHeader(SegmentHeader.VERSION, active.header().identity(),
+                active.header().sequence() + 1, active.end(), nextBatch,
+                Math.max(needed, config.segmentBytes()));
+        try (var draft = new SegmentDraft(disk, preparer, header)) {
+            mustRoll = true;
+            LogContent copies = new LogContent(disk);
+            draft.write(checkpoint);
+            rewrite.writeTo(draft, copies);
+            ActiveSegment next = draft.name();
+            active.file().close();
+            content.endSegment(active.segment());
+            content.rewritten(copies);
+            active = next;
+            nextBatch = draft.nextBatch();
+            mustRoll = false;
+        }
+    }
+
+    void checkAlive() throws WalFailedException {
+        if (failure != null) {
+            throw new WalFailedException("the log in " + directory + " has failed before", failure);
+        }
+        if (closed) {
+            throw new IllegalStateException("the log in " + directory + " is closed");
+        }
+    }
+
+    /** Writes nothing more from now on. */
+    void fail(IOException cause) {
+        failure = cause;
+    }
+
+    private WalFailedException failed(String attempt, IOException cause) {
+        fail(cause);
+        return new WalFailedException(attempt + " failed: " + cause.getMessage()
+                + "; the member must stop and recover from its disk", cause);
+    }
+}
