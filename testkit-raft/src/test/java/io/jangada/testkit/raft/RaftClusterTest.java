@@ -229,15 +229,18 @@ class RaftClusterTest {
                 .doesNotHaveDuplicates();
     }
 
-    /* Who led in which term at which applied index, when the leader crashes again and again. */
+    /* Who led in which term at which applied index, when the leader crashes again and again. The others must not see it end:
+     * they would then elect its successor without chance. */
     private static List<String> terms(long seed) {
         List<String> seen = new ArrayList<>();
         try (var counters = counters(5, seed)) {
             for (int round = 0; round < 6; round++) {
                 long leader = counters.leader();
                 seen.add(counters.node(leader).status().toString());
+                counters.isolate(leader);
                 counters.crash(leader);
-                counters.runFor(Duration.ofMillis(500));
+                counters.runFor(Duration.ofSeconds(3));
+                counters.heal();
                 counters.restart(leader);
             }
         }
