@@ -25,7 +25,7 @@ class SimulatedIsDeterministicTest {
     private static final Set<String> REAL = Set.of("io.jangada.raftnode.Clock",
             "io.jangada.raftnode.loops.ThreadEventLoop",
             "io.jangada.raftnode.ThreadEventLoops", "io.jangada.raftnode.RaftHostBuilder",
-            "io.jangada.simulation.Campaign");
+            "io.jangada.simulation.Campaign", "io.jangada.simulation.SharedThread");
     private static final Map<String, Set<String>> FORBIDDEN = Map.of(
             "java.lang.System", Set.of("nanoTime", "currentTimeMillis", "identityHashCode"),
             "java.lang.Math", Set.of("random"),

@@ -64,6 +64,11 @@ final class Bandwidth {
         return Math.max(0, emptyNanos - nowNanos);
     }
 
+    /** The size of the messages that have not left yet. */
+    long queuedBytes(long nowNanos) {
+        return waitNanos(nowNanos) * limits.bytesPerSecond() / SECOND_NANOS;
+    }
+
     private long nanos(long bytes) {
         return bytes * SECOND_NANOS / limits.bytesPerSecond();
     }

@@ -61,12 +61,14 @@ final class Invariants implements WatchedMachine.Listener {
     private final MessageChecks messageChecks;
     private final MemoryLimits memory;
     private final SteadyLeader steadyLeader;
+    private final Laggards laggards;
     private long appliedMax;
     private @Nullable Violation broken;
     private BiConsumer<Command, ApplyResult> firsts = (command, result) -> {};
 
     Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory,
-            SteadyLeader steadyLeader) {
+            SteadyLeader steadyLeader, Laggards laggards) {
+        this.laggards = laggards;
         this.steadyLeader = steadyLeader;
         this.memory = memory;
         this.trace = trace;
@@ -74,7 +76,7 @@ final class Invariants implements WatchedMachine.Listener {
         effects.add(new Effect(0, 0, 0));
     }
 
-    private interface Look {
+    interface Look {
         void look();
     }
 
@@ -82,7 +84,7 @@ final class Invariants implements WatchedMachine.Listener {
      * Runs a check and remembers the first violation. A member may catch the exception and treat it
      * as its own failure.
      */
-    private void keep(Look look) {
+    void keep(Look look) {
         try {
             look.look();
         } catch (Violation seen) {
@@ -107,7 +109,8 @@ final class Invariants implements WatchedMachine.Listener {
         return seen;
     }
 
-    private Violation broken(String promise, String how) {
+    /** Returns a violation for the caller to throw, and remembers it. */
+    Violation broken(String promise, String how) {
         Violation seen = new Violation(promise, how);
         if (broken == null) {
             broken = seen;
@@ -138,6 +141,8 @@ final class Invariants implements WatchedMachine.Listener {
     /** {@code message} arrives. Its recipient has not processed it yet. */
     void arrived(Message message) {
         keep(() -> messageChecks.arrived(message));
+        keep(() -> laggards.arrived(message));
+        keep(() -> steadyLeader.arrived(message));
     }
 
     /** Checks the status of {@code member}. */
@@ -177,6 +182,7 @@ final class Invariants implements WatchedMachine.Listener {
     void sent(long by, Message message) {
         sent(message);
         keep(() -> messageChecks.sent(by, message));
+        keep(() -> laggards.sent(message));
     }
 
     private void sent(Message message) {

@@ -5,6 +5,7 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.loops.Interrupts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,13 +35,16 @@ final class MemberLoops implements EventLoops {
         this.loops = loops;
         this.rate = rate;
         background = loop("background-" + name, thrown -> {
-            throw new IllegalStateException("background work failed", thrown);
+            throw thrown instanceof Violation seen
+                    ? seen
+                    : new IllegalStateException("background work failed", thrown);
         });
     }
 
     @Override
     public Loop loop(String name, Consumer<Throwable> failed) {
         Loop loop = new Loop(name, loops.loop(name, thrown -> {
+            Interrupts.clear();
             if (!ended) {
                 failed.accept(thrown);
             }
@@ -86,6 +90,11 @@ final class MemberLoops implements EventLoops {
     /** Returns the loop whose name begins with {@code prefix}, or nothing if there is none yet. */
     Optional<Loop> find(String prefix) {
         return all.stream().filter(one -> one.name.startsWith(prefix)).findFirst();
+    }
+
+    /** Whether a loop is paused, or spends time on a task. */
+    boolean isHeldUp() {
+        return all.stream().anyMatch(one -> one.paused || one.busy || one.runs);
     }
 
     /** Ends the process. Pending tasks never run. */
@@ -175,6 +184,7 @@ final class MemberLoops implements EventLoops {
             if (waiting > 0 || runs || paused || busy || !kept.isEmpty()) {
                 execute(task);
             } else {
+                Interrupts.clear();
                 loop.executeAndWait(() -> run(task));
             }
         }
@@ -237,6 +247,7 @@ final class MemberLoops implements EventLoops {
             try {
                 while (!kept.isEmpty() && !paused && !busy && !ended) {
                     kept.remove().run();
+                    Interrupts.clear(); // As a real loop does after each task.
                 }
             } finally {
                 runs = false;

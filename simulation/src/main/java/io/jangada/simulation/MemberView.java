@@ -12,6 +12,9 @@ interface MemberView {
      */
     Optional<RaftStatus> status(long member);
 
+    /** Whether the member's disk was ever full, has failed a call, or has lost data. */
+    boolean hadDiskFault(long member);
+
     /**
      * Returns the log that would remain if the machine crashed now and lost everything that was not
      * forced. Returns nothing if the disk has lost other data already.

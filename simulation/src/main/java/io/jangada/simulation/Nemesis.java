@@ -35,6 +35,7 @@ final class Nemesis {
     private final LeaderFaults leaderFaults;
     private final MemberChanges changes;
     private final Upgrades upgrades;
+    private final Flaps flaps;
     /**
      * The members whose directory once recorded a loss. A second loss on the same member also
      * destroys that record (ADR 5). Then no other member may return to a copy from the time when it
@@ -51,11 +52,13 @@ final class Nemesis {
         leaderFaults = new LeaderFaults(world, chance, this::rollBack);
         changes = new MemberChanges(world, chance);
         upgrades = new Upgrades(world);
+        flaps = new Flaps(world);
     }
 
     /** Adds the scenario's missing voters and its learners, and begins with the faults. */
     void begin() {
         changes.grow();
+        flaps.begin();
         for (int i = 0; i < world.scenario().count(Size.LEARNERS); i++) {
             world.later(Duration.ofSeconds(2L + i), changes::addLearner);
         }
@@ -70,9 +73,11 @@ final class Nemesis {
         leaderFaults.end();
         upgrades.end();
         changes.end();
+        flaps.end();
         world.trace().tell("the world is at peace");
         world.wires().healForGood();
         world.forcesTake(0, Duration.ZERO);
+        world.diskCalls().end();
         for (Seat seat : world.present()) {
             seat.disk().capacityBytes(Long.MAX_VALUE);
             seat.trouble().end();
@@ -94,10 +99,13 @@ final class Nemesis {
     private void strike(Fault fault) {
         switch (fault) {
             case CRASH -> someone(fault, this::crash);
-            case KILL -> someone(fault, seat -> {
-                world.kill(seat);
-                comeBack(seat);
-            });
+            case KILL -> {
+                if (world.failovers().applies() && chance.once(2)) {
+                    world.failovers().atNextWrite(this::kill);
+                } else {
+                    kill();
+                }
+            }
             case PAUSE -> someone(fault, this::pause);
             case SUSPEND -> someone(fault, this::suspend);
             case PARTITION -> partition();
@@ -122,6 +130,15 @@ final class Nemesis {
             case DELAY -> someone(fault, this::crawl);
             case LOSS, REPLAY, DRIFT -> {
             }
+        }
+    }
+
+    private void kill() {
+        if (!over) {
+            someone(Fault.KILL, seat -> {
+                world.kill(seat);
+                comeBack(seat);
+            });
         }
     }
 
@@ -278,6 +295,7 @@ final class Nemesis {
 
     private void failDisk(Seat seat) {
         world.trace().tell("the disk of member " + seat.id() + " fails");
+        seat.noteDiskFault();
         switch (chance.between(0, 3)) {
             case 0 -> seat.disk().failForces(chance.between(1, 2));
             case 1 -> seat.disk().failWrites(chance.between(1, 2));
@@ -287,6 +305,7 @@ final class Nemesis {
 
     private void fill(Seat seat) {
         world.trace().tell("the disk of member " + seat.id() + " is full");
+        seat.noteDiskFault();
         MemoryDisk disk = seat.disk();
         if (chance.once(2)) {
             disk.capacityBytes(1);
@@ -387,6 +406,7 @@ final class Nemesis {
 
     private void failRead(Seat seat) {
         world.trace().tell("the disk of member " + seat.id() + " fails a read");
+        seat.noteDiskFault();
         seat.disk().failReads(1);
     }
 

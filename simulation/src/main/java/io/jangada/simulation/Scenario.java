@@ -26,6 +26,10 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         Duration span) {
 
     private static final int CROWD_MAX = 10;
+    private static final Duration MILD_PAUSE_MIN = Duration.ofMillis(20);
+    private static final int MILD_RATE = 200;
+    /** The faults that leave running members and their links alone. */
+    private static final Set<Fault> MILD = EnumSet.of(Fault.KILL, Fault.REPLAY, Fault.DRIFT);
 
     /**
      * The configuration of the members' group, and the load by the clients.
@@ -98,6 +102,10 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
                 chosen.add(fault);
             }
         }
+        boolean isMild = Chance.of(seed, "mild").once(8);
+        if (isMild) {
+            chosen.retainAll(MILD); // The promises about time hold only then.
+        }
         Map<Size, Integer> sizes = new EnumMap<>(Size.class);
         sizes.put(Size.VOTERS,
                 Math.max(1, 1 + 2 * chance.between(0, 3) - (chance.once(6) ? 1 : 0)));
@@ -109,6 +117,13 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         boolean preVote = !chance.once(4);
         boolean leaseReads = chance.once(3);
         long segmentBytes = 1L << chance.between(13, 18);
+        Chance logs = Chance.of(seed, "logs");
+        if (LogLimits.areSmall(seed) || QuietGroup.exists(seed)) {
+            segmentBytes = 1L << logs.between(13, 14); // The log must fill many of them.
+        }
+        if (LogLimits.areSmall(seed) && !logs.once(3)) {
+            catchUpEntries = LogLimits.LONG_LOG_ENTRIES;
+        }
         Chance crowds = Chance.of(seed, "crowds");
         int together = crowds.once(4) ? crowds.between(2, CROWD_MAX) : 1;
         sizes.put(Size.CROWD, together);
@@ -122,6 +137,9 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
                 leaseReads, segmentBytes, appendBytesMax,
                 Duration.ofMillis(chance.between(1, 200)),
                 chance.between(1, 30));
+        if (isMild && options.pause().compareTo(MILD_PAUSE_MIN) < 0) {
+            sizes.put(Size.RATE, MILD_RATE); // No outage slows these clients, so the run would take long.
+        }
         return new Scenario(seed, sizes, options, chosen,
                 Duration.ofMillis(chance.between(200, 5_000)), span);
     }
@@ -134,6 +152,11 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
     /** The number of crowds that the clients form. The last crowd may be smaller. */
     int crowds() {
         return Math.ceilDiv(count(Size.CLIENTS), count(Size.CROWD));
+    }
+
+    /** Whether the faults leave running members and their links alone. */
+    boolean isMild() {
+        return MILD.containsAll(faults);
     }
 
     /** The time of a tick of the members. */

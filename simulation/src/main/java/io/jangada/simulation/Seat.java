@@ -21,6 +21,7 @@ final class Seat {
     private final GroupStart how;
     private final List<Member> members;
     private final DiskTrouble trouble;
+    private final QuietGroup quietGroup;
     private final Origin emptyOrigin;
     private Origin origin;
     private MemoryDisk disk = new MemoryDisk();
@@ -32,6 +33,7 @@ final class Seat {
     private int version = Applier.VERSION;
     private boolean wasUpgraded;
     private boolean retired;
+    private boolean hadDiskFault;
     private long recoversAt;
 
     /** A copy of the disk and of the store, taken during process number {@code run}. */
@@ -44,10 +46,12 @@ final class Seat {
      * @param how how its process starts if the disk is empty
      * @param members the members that this first start is told of
      * @param trouble the faults of its disk, also after the disk is replaced
+     * @param quietGroup the second group of its host
      * @param emptyOrigin the origin of an empty disk
      */
     Seat(long id, double rate, GroupStart how, List<Member> members, DiskTrouble trouble,
-            Origin emptyOrigin) {
+            QuietGroup quietGroup, Origin emptyOrigin) {
+        this.quietGroup = quietGroup;
         this.emptyOrigin = emptyOrigin;
         origin = emptyOrigin;
         this.id = id;
@@ -79,6 +83,19 @@ final class Seat {
 
     DiskTrouble trouble() {
         return trouble;
+    }
+
+    QuietGroup quietGroup() {
+        return quietGroup;
+    }
+
+    /** Notes that the disk is full, fails a call, or loses data. */
+    void noteDiskFault() {
+        hadDiskFault = true;
+    }
+
+    boolean hadDiskFault() {
+        return hadDiskFault;
     }
 
     MemoryBackend backend() {
@@ -192,6 +209,7 @@ final class Seat {
 
     /** Replaces the disk by an empty one. */
     void wipe() {
+        quietGroup.lost();
         disk = new MemoryDisk();
         backend = new MemoryBackend();
         origin = emptyOrigin;
@@ -217,6 +235,8 @@ final class Seat {
      * at least 1.
      */
     void recoversAt(long index) {
+        noteDiskFault();
+        quietGroup.lost();
         recoversAt = Math.max(recoversAt, Math.max(1, index));
     }
 

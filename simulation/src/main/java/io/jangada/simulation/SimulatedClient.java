@@ -258,6 +258,7 @@ final class SimulatedClient {
 
         private void propose(SimulatedMember process, InternalRaftRequest proposal) {
             if (process.admits(proposal)) {
+                world.failovers().proposed(process, number);
                 process.member().propose(Caller.ANONYMOUS, proposal, this);
             } else {
                 world.marks().see(Marks.Point.TOO_LARGE_TO_PROPOSE);
@@ -279,6 +280,7 @@ final class SimulatedClient {
 
         @Override
         public void done(MessageLite response, long revision) {
+            world.flags().check("a client's callback");
             answer(EtcdWords.response(response, revision));
         }
 
@@ -289,6 +291,7 @@ final class SimulatedClient {
         }
 
         private void answer(Response response) {
+            world.failovers().answered(number);
             crowd.answer(() -> end(response));
         }
 

@@ -40,6 +40,7 @@ import io.jangada.server.member.LocalMember;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
+import io.jangada.wal.WalRecovery;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,10 +54,12 @@ import java.util.function.IntConsumer;
 final class SimulatedMember {
     static final Path DIRECTORY = Path.of("/member");
     static final long GROUP = 1;
-    private static final Path LOG = DIRECTORY.resolve("wal");
+    static final Path LOG = DIRECTORY.resolve("wal");
     private static final long CLUSTER = 7;
-    private static final int RECORD_BYTES_MAX = 1 << 13;
+    static final int RECORD_BYTES_MAX = 1 << 13;
     private static final int HEADER_BYTES_MAX = 64;
+    static final GroupLimits LIMITS = GroupLimits.DEFAULT
+            .withProposalBytesMax(RECORD_BYTES_MAX - HEADER_BYTES_MAX);
     private static final int COMPACT_ROWS = 20;
     private static final Duration COMPACT_PAUSE = Duration.ofMillis(10);
     private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(200);
@@ -73,10 +76,12 @@ final class SimulatedMember {
     private final LeaseKeeper leases;
     private final MvccStore store;
     private final RequestAdmission admission;
+    private final LogSpace space;
 
     /** The objects that a process needs. */
     record Parts(Scenario scenario, ServerConfig config, VirtualEventLoops world, Wires wires,
-            Invariants invariants, MemoryLimits memory, Trace trace, Ends ends) {}
+            Invariants invariants, MemoryLimits memory, InterruptFlags flags, Trace trace,
+            Ends ends) {}
 
     /** Receives events of processes. */
     interface Ends {
@@ -97,6 +102,8 @@ final class SimulatedMember {
         id = seat.id();
         loops = new MemberLoops(parts.world(), Long.toString(id), seat.rate());
         Scenario scenario = parts.scenario();
+        LogLimits limits = LogLimits.of(scenario);
+        space = new LogSpace(scenario, limits);
         admission = new RequestAdmission(parts.memory().bytes(id));
         Network network = parts.wires().join(id);
         boolean begun = false;
@@ -104,10 +111,12 @@ final class SimulatedMember {
             store = MvccStore.open(seat.backend());
             EmptyState.begin(store, seat.disk(), LOG, new WalIdentity(CLUSTER, id), false);
             host = RaftHost.builder(CLUSTER, id, DIRECTORY).disk(seat.disk())
-                    .wal(wal(scenario))
+                    .wal(wal(scenario)).logDiskBytesMax(limits.diskBytes())
+                    .metrics(parts.flags().metrics())
                     .network(network).loops(loops).random(random)
                     .damagedLog(isAlone(seat) ? DamagedLog.REFUSE : DamagedLog.REJOIN)
                     .version(seat.version()).open();
+            seat.quietGroup().start(host, seat, parts);
             EventLoop serverLoop = loops.loop("server-" + id, this::failed);
             watchLoop = loops.loop("watch-" + id, this::failed);
             service = loops.loop("service-" + id, this::failed);
@@ -117,10 +126,11 @@ final class SimulatedMember {
                     new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
                     group(scenario, seat.how(), seat.members()),
-                    new WatchedMachine(id, applier, parts.invariants(), speed(parts)));
+                    new WatchedMachine(id, applier, parts.invariants(), habits(parts)));
             member = new LocalMember(parts.config(), CLUSTER, id, store, node, serverLoop,
                     loops.clock(),
                     loops.background());
+            node.addObserver(parts.flags().observer());
             node.addObserver(new Observer(parts));
             leases.start(member);
             new ClusterVersion(member, () -> host.lowestVersion(GROUP)).start();
@@ -131,9 +141,27 @@ final class SimulatedMember {
         } finally {
             if (!begun) {
                 loops.end();
-                network.close();
+                parts.wires().ended(id, !seat.disk().isCrashed());
             }
         }
+    }
+
+    private WatchedMachine.Habits habits(Parts parts) {
+        IntConsumer spend = speed(parts);
+        return new WatchedMachine.Habits() {
+            @Override
+            public void before() {
+                parts.flags().check("a state machine");
+            }
+
+            @Override
+            public void after(int count) {
+                if (count > 0) {
+                    spend.accept(count);
+                }
+                parts.flags().maybeLeave();
+            }
+        };
     }
 
     /**
@@ -143,13 +171,18 @@ final class SimulatedMember {
     private IntConsumer speed(Parts parts) {
         long seed = parts.scenario().seed();
         Chance own = Chance.of(seed, "speed of member " + id);
-        if (!Chance.of(seed, "speeds").once(5) || own.once(2)) {
+        if (!maySlowDown(parts.scenario()) || own.once(2)) {
             return count -> {};
         }
         long commandNanos = own.nanos(COMMAND_QUICK, COMMAND_SLOW);
         parts.trace().tell("member " + id + " takes " + commandNanos / 1_000 + " us for a command");
         parts.trace().marks().see(Marks.Point.SLOW_STATE_MACHINE);
         return count -> loops.find("apply").orElseThrow().spend(count * commandNanos);
+    }
+
+    /** Whether some state machines of {@code scenario} are slow. */
+    static boolean maySlowDown(Scenario scenario) {
+        return Chance.of(scenario.seed(), "speeds").once(5);
     }
 
     /** Publishes the member's memory when the server would: after it has caught up, and the log has a version. */
@@ -201,8 +234,18 @@ final class SimulatedMember {
 
     /** Reads the log on {@code disk}. Returns nothing if the log is damaged or unreadable. */
     static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk) {
-        return DurableLog.read(disk, LOG, wal(scenario),
-                new WalIdentity(CLUSTER, id), GROUP);
+        return durable(scenario, id, disk, GROUP);
+    }
+
+    /** The same for any group of the host. */
+    static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk, long group) {
+        return DurableLog.read(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id), group);
+    }
+
+    /** Reads the live records of all groups on {@code disk}. */
+    static List<WalRecovery.Group> readLog(Scenario scenario, long id, MemoryDisk disk)
+            throws IOException {
+        return Wal.read(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id));
     }
 
     /** Opens the log on {@code disk} without a process. */
@@ -242,8 +285,7 @@ final class SimulatedMember {
                 .preVote(scenario.options().preVote())
                 .readOnly(scenario.options().leaseReads() ? ReadOnlyMode.LEASE : ReadOnlyMode.SAFE)
                 .proposalTimeout(Duration.ofSeconds(5))
-                .limits(GroupLimits.DEFAULT
-                        .withProposalBytesMax(RECORD_BYTES_MAX - HEADER_BYTES_MAX)
+                .limits(LIMITS.withLogBytesMax(LogLimits.of(scenario).memoryBytes())
                         .withAppendBytesMax(scenario.options().appendBytesMax()))
                 .build();
     }
@@ -258,6 +300,10 @@ final class SimulatedMember {
 
     MemberLoops loops() {
         return loops;
+    }
+
+    LogSpace space() {
+        return space;
     }
 
     RaftHost host() {

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 
 /**
  * One run of the simulator. A cluster runs with faults, recovers, and is checked. Then another
- * cluster may begin from a backup or a survivor of it, and so on. Belongs to the thread that runs it.
+ * cluster may begin from a backup or a survivor of it, and so on. Belongs to the thread of the run.
  */
 public final class Simulation {
     private final Scenario scenario;
@@ -28,6 +28,10 @@ public final class Simulation {
 
     /** Runs {@code scenario}. It returns all failures as a verdict and throws none of them. */
     public static Verdict run(Scenario scenario) {
+        return SharedThread.call(() -> verdict(scenario));
+    }
+
+    private static Verdict verdict(Scenario scenario) {
         Simulation simulation = new Simulation(scenario);
         Trace trace = simulation.trace;
         try {

@@ -1,8 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -17,6 +20,8 @@ final class SteadyLeader {
     private final Clock clock;
     private final boolean applies;
     private final long electionTimeoutNanos;
+    /** For each member and term, the time at which its last heartbeat arrived. */
+    private final Map<InTerm, Long> heard = new HashMap<>();
     private long leader;
     private long term;
     private long electedNanos;
@@ -39,6 +44,18 @@ final class SteadyLeader {
         term = newTerm;
         electedNanos = clock.nanos();
         ledNanos = 0;
+    }
+
+    /** {@code message} arrives. Entries may keep a follower from campaigning, but only by luck. */
+    void arrived(Message message) {
+        if (applies && message instanceof Message.Heartbeat beat) {
+            Long before = heard.put(new InTerm(beat.to(), beat.term()), clock.nanos());
+            if (beat.term() == term && before != null
+                    && clock.nanos() - before > electionTimeoutNanos) {
+                throw new Violation("heartbeats never wait behind data", "member " + beat.to()
+                        + " has got none for " + (clock.nanos() - before) / 1_000_000 + " ms");
+            }
+        }
     }
 
     /** The leader of {@code inTerm} sends a message. */

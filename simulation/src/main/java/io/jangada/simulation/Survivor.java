@@ -38,7 +38,7 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
         long uncommittedCount = SimulatedMember.stopped(id, disk.copy())
                 .applyWholeLog(SimulatedMember.GROUP,
                         new WatchedMachine(id, SimulatedMember.applier(store, founders), check,
-                                count -> {}))
+                                WatchedMachine.Habits.NONE))
                 .uncommittedCount();
         check.end(id);
         if (uncommittedCount > 0) {

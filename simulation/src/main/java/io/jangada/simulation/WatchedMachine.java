@@ -12,7 +12,6 @@ import io.jangada.server.apply.ApplyResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.function.IntConsumer;
 
 /**
  * Wraps the server's state machine, and reports everything that it applies.
@@ -20,10 +19,10 @@ import java.util.function.IntConsumer;
  * @param member the member of the state machine
  * @param machine the server's state machine
  * @param listener gets the reports
- * @param spend takes the time for a number of commands
+ * @param habits what the state machine does besides its work
  */
 record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener listener,
-        IntConsumer spend)
+        Habits habits)
         implements
             StateMachine<ApplyResult> {
 
@@ -37,6 +36,16 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener l
 
         /** {@code member} applies a change of membership. */
         void changed(long member, EntryId id, ConfState result);
+    }
+
+    /** What a state machine does around each call on a shared thread. */
+    interface Habits {
+        Habits NONE = new Habits() {};
+
+        default void before() {}
+
+        /** The call has applied {@code count} commands. */
+        default void after(int count) {}
     }
 
     @Override
@@ -59,28 +68,36 @@ record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener l
 
     @Override
     public List<ApplyResult> apply(List<Command> batch) {
+        habits.before();
         List<ApplyResult> results = machine.apply(batch);
         for (int i = 0; i < results.size(); i++) {
             listener.applied(member, batch.get(i), results.get(i));
         }
-        spend.accept(results.size());
+        habits.after(results.size());
         return results;
     }
 
     @Override
     public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
+        habits.before();
         machine.applyConfChange(id, change, result);
         listener.changed(member, id, result);
+        habits.after(0);
     }
 
     @Override
     public StateSnapshot snapshot() {
-        return machine.snapshot();
+        habits.before();
+        StateSnapshot state = machine.snapshot();
+        habits.after(0);
+        return state;
     }
 
     @Override
     public void restore(AppliedState at, InputStream in) throws IOException {
+        habits.before();
         machine.restore(at, in);
         listener.began(member, at);
+        habits.after(0);
     }
 }

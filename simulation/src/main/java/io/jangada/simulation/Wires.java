@@ -61,11 +61,15 @@ final class Wires implements Courier {
     /** Whether messages that leave together mostly arrive together, as in a stream. */
     private final boolean inPieces;
     private final Optional<Bandwidth.Limits> limits;
+    /** An application's own network need not do that. Then its buffers overflow. */
+    private final boolean reportsCongestion;
     private final Invariants invariants;
+    private final InterruptFlags flags;
     private final Trace trace;
     private final Clock clock;
     private final LoopbackHub hub = new LoopbackHub(this);
     private final Map<Link, Connection> connections = new TreeMap<>();
+    private final Map<Long, Endpoint> endpoints = new TreeMap<>();
     private final Set<Link> cut = new HashSet<>();
     /** The links whose members have not agreed yet that they belong to the same cluster. */
     private final Set<Link> unadmitted = new HashSet<>();
@@ -75,13 +79,16 @@ final class Wires implements Courier {
     private boolean healed;
     private boolean arrives;
 
-    Wires(EventLoop loop, Clock clock, Scenario scenario, Invariants invariants, Trace trace) {
+    Wires(EventLoop loop, Clock clock, Scenario scenario, Invariants invariants,
+            InterruptFlags flags, Trace trace) {
+        this.flags = flags;
         this.loop = loop;
         this.clock = clock;
         chance = Chance.of(scenario.seed(), "wires");
         faults = scenario.faults();
         inPieces = scenario.count(Size.CROWD) > 1;
         limits = Bandwidth.Limits.of(scenario.seed());
+        reportsCongestion = Chance.of(scenario.seed(), "congestion").once(2);
         limits.ifPresent(narrow -> trace.tell("links have " + narrow));
         this.invariants = invariants;
         this.trace = trace;
@@ -92,13 +99,15 @@ final class Wires implements Courier {
      * other events in a later task.
      */
     Network join(long member) {
-        return hub.join(member, task -> {
+        Endpoint endpoint = new Endpoint(hub.join(member, task -> {
             if (arrives) {
                 task.run();
             } else {
                 loop.execute(task);
             }
-        });
+        }), peer -> isCongested(member, peer));
+        endpoints.put(member, endpoint);
+        return endpoint;
     }
 
     /**
@@ -166,8 +175,39 @@ final class Wires implements Courier {
         heal();
     }
 
-    /** The process of {@code member} has ended, and with it its connections. */
-    void ended(long member) {
+    /** Breaks the connection from {@code from} to {@code to}, and opens it again after {@code span}. */
+    void flap(long from, long to, Duration span) {
+        Link link = new Link(from, to);
+        disconnect(link);
+        later(clock.nanos() + span.toNanos(), () -> connect(link));
+    }
+
+    /** Tells {@code to} soon that the process of {@code gone} has ended. Members hear that at different times. */
+    void reportGone(long to, long gone) {
+        Endpoint endpoint = endpoints.get(to);
+        if (endpoint != null) {
+            later(clock.nanos() + chance.nanos(QUICK, SLOW), () -> endpoint.reportGone(gone));
+        }
+    }
+
+    /**
+     * Ends the connections of the process of {@code member}.
+     *
+     * @param isRefusing whether its machine still runs, and refuses new connections. Only then do the
+     *     peers that reach it hear that it is gone
+     */
+    void ended(long member, boolean isRefusing) {
+        Endpoint ended = endpoints.remove(member);
+        endpoints.forEach((peer, endpoint) -> {
+            if (isRefusing && endpoint.isConnected(member) && !cut.contains(new Link(peer, member))
+                    && !cut.contains(new Link(member, peer))) {
+                reportGone(peer, member);
+            }
+            hub.disconnect(peer, member); // Otherwise the hub would report it to all at once.
+        });
+        if (ended != null) {
+            ended.close();
+        }
         connections.forEach((link, connection) -> {
             if (link.from == member || link.to == member) {
                 connection.broken = true;
@@ -180,6 +220,20 @@ final class Wires implements Courier {
     void beginning(long member) {
         cut.stream().filter(link -> link.from == member || link.to == member)
                 .forEach(link -> hub.cut(link.from, link.to));
+    }
+
+    /** The size of the messages that wait in the buffer of the link. */
+    long queuedBytes(long from, long to) {
+        Connection connection = connections.get(new Link(from, to));
+        return connection == null || connection.bandwidth == null
+                ? 0
+                : connection.bandwidth.queuedBytes(clock.nanos());
+    }
+
+    /** Whether a quarter of the link's buffer is taken, as in the real network. */
+    private boolean isCongested(long from, long to) {
+        return !healed && reportsCongestion && limits.isPresent()
+                && queuedBytes(from, to) > limits.get().bufferBytes() / 4;
     }
 
     private void disconnect(Link link) {
@@ -199,6 +253,7 @@ final class Wires implements Courier {
 
     @Override
     public void carry(Parcel parcel, Runnable deliver, Runnable lose) {
+        flags.check("the network");
         parcel.message().ifPresent(message -> sent(parcel, message));
         Link link = new Link(parcel.from(), parcel.to());
         if (unadmitted.contains(link)) {
@@ -214,8 +269,7 @@ final class Wires implements Courier {
         if (!healed && faults.contains(Fault.LOSS) && chance.permille(5)) {
             trace.marks().see(kind, Marks.Fate.LOST);
             lose.run();
-            disconnect(link);
-            later(clock.nanos() + chance.nanos(SLOW, Duration.ofSeconds(1)), () -> connect(link));
+            flap(link.from, link.to, chance.span(SLOW, Duration.ofSeconds(1)));
             return;
         }
         boolean late = !healed && faults.contains(Fault.DELAY)

@@ -41,6 +41,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     static final Duration SHORT = Duration.ofMillis(5);
     static final Duration LONG = Duration.ofSeconds(8);
     private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration COUNT = Duration.ofMillis(200);
     private static final Duration AFTER_A_STOP = Duration.ofMillis(500);
 
     private final Scenario scenario;
@@ -51,6 +52,11 @@ final class World implements SimulatedMember.Ends, MemberView {
     private final long lastOldId;
     private final MemoryLimits memory;
     private final Invariants invariants;
+    private final Laggards laggards;
+    private final InterruptFlags flags;
+    private final DiskCalls diskCalls;
+    private final Failovers failovers;
+    private final LogLimits logLimits;
     private final Wires wires;
     private final Unknowns unknowns;
     private final TrueOutcomes trueOutcomes = new TrueOutcomes();
@@ -77,16 +83,23 @@ final class World implements SimulatedMember.Ends, MemberView {
         this.trace = trace;
         this.oldMembers = List.copyOf(oldMembers);
         memory = new MemoryLimits(scenario);
+        logLimits = LogLimits.of(scenario);
+        trace.tell("logs have " + logLimits);
+        laggards = new Laggards(scenario, loops.clock(), this);
         invariants = new Invariants(trace, new MessageChecks(scenario, loops.clock(), this),
-                memory, new SteadyLeader(scenario, loops.clock()));
+                memory, new SteadyLeader(scenario, loops.clock()), laggards);
+        flags = new InterruptFlags(scenario, invariants, trace.marks());
+        diskCalls = new DiskCalls(this);
+        failovers = new Failovers(this);
         unknowns = new Unknowns(trace.marks());
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");
         identities = Chance.of(scenario.seed(), "identities").generator();
-        wires = new Wires(loop, loops.clock(), scenario, invariants, trace);
+        wires = new Wires(loop, loops.clock(), scenario, invariants, flags, trace);
         parts = new SimulatedMember.Parts(scenario, config(), loops, wires, invariants,
-                memory, trace, this);
+                memory, flags, trace, this);
         later(LOOK, this::lookForCrashes);
+        later(COUNT, this::countBytes);
     }
 
     /** Adds a machine with an empty disk for each of the scenario's voters. */
@@ -139,6 +152,29 @@ final class World implements SimulatedMember.Ends, MemberView {
         later(LOOK, this::lookForCrashes);
     }
 
+    /** Checks what each process holds in memory and on its disk, and that it catches up. */
+    private void countBytes() {
+        Optional<SimulatedMember> leader = leader();
+        for (Seat seat : running()) {
+            SimulatedMember process = seat.process().orElseThrow();
+            invariants.keep(() -> {
+                HeldEntries.check(process, logLimits);
+                checkSpace(seat, process);
+                leader.ifPresent(leads -> laggards.look(process, leads,
+                        wires.queuedBytes(leads.id(), seat.id()) > 0));
+            });
+        }
+        later(COUNT, this::countBytes);
+    }
+
+    private static void checkSpace(Seat seat, SimulatedMember process) {
+        try {
+            process.space().check(process, seat.disk().copy());
+        } catch (IOException unreadable) {
+            // The next start checks whether a fault has done that.
+        }
+    }
+
     private static ServerConfig config() {
         try {
             return ServerConfig.builder("simulated", Path.of("/unused")).build();
@@ -176,6 +212,18 @@ final class World implements SimulatedMember.Ends, MemberView {
 
     Invariants invariants() {
         return invariants;
+    }
+
+    Failovers failovers() {
+        return failovers;
+    }
+
+    InterruptFlags flags() {
+        return flags;
+    }
+
+    DiskCalls diskCalls() {
+        return diskCalls;
     }
 
     MemoryLimits memory() {
@@ -248,7 +296,7 @@ final class World implements SimulatedMember.Ends, MemberView {
                 ? 1 + machines.between(-80, 80) / 1e3
                 : 1;
         Seat seat = new Seat(id, rate, how, members,
-                new DiskTrouble(trace, scenario.seed(), id),
+                new DiskTrouble(trace, scenario.seed(), id), new QuietGroup(scenario, id),
                 oldMembers.isEmpty() ? Origin.PLAIN : Origin.UNDECIDED);
         if (seats.values().stream().anyMatch(one -> one.version() == Seat.NEXT_VERSION)) {
             seat.upgrade();
@@ -271,11 +319,12 @@ final class World implements SimulatedMember.Ends, MemberView {
                     .forEach(other -> wires.awaitHandshakes(seat.id(), other));
         }
         seat.disk().beforeForces(() -> force(seat));
-        seat.disk().faults(seat.trouble());
+        seat.disk().faults(diskCalls.of(seat));
         try {
             SimulatedMember.durable(scenario, seat.id(), seat.disk().copy()).ifPresentOrElse(
                     found -> invariants.recovered(seat.id(), found),
                     () -> invariants.unreadable(seat.id()));
+            invariants.keep(() -> seat.quietGroup().check(seat.disk().copy()));
             invariants.began(seat.id(), seat.rate());
             seat.process(SimulatedMember.start(parts, seat, identities.split()));
             trace.tell("member " + seat.id() + " starts");
@@ -340,6 +389,12 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     @Override
+    public boolean hadDiskFault(long member) {
+        Seat seat = seats.get(member);
+        return seat != null && seat.hadDiskFault();
+    }
+
+    @Override
     public Optional<DurableLog> afterCrash(long member) {
         Seat seat = seats.get(member);
         if (seat == null || seat.isRecovering()) {
@@ -358,9 +413,21 @@ final class World implements SimulatedMember.Ends, MemberView {
         loop.schedule(task, span.toNanos());
     }
 
+    /**
+     * Unwinds the task of a process that has ended while it waited for its disk. After an exception,
+     * the task could try again, and change the files of the next process.
+     */
+    private static final class ProcessEnded extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
     private void force(Seat seat) {
         if (slow == seat.id() && !forces.isZero() && loops.current().startsWith("wal-")) {
+            Optional<SimulatedMember> waits = seat.process();
             loops.runFor(forces);
+            if (waits.isPresent() && !waits.equals(seat.process())) {
+                throw new ProcessEnded();
+            }
         }
     }
 
@@ -402,6 +469,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     /** Kills the process. The machine keeps running. */
     void kill(Seat seat) {
         trace.tell("member " + seat.id() + " is killed");
+        seat.process().ifPresent(failovers::killed);
         end(seat);
         seat.disk().restartProcess();
     }
@@ -409,8 +477,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     private void end(Seat seat) {
         seat.process().ifPresent(process -> {
             process.loops().end();
-            process.host().network().close();
-            wires.ended(seat.id());
+            wires.ended(seat.id(), !seat.disk().isCrashed());
         });
         seat.ended();
     }

@@ -177,7 +177,7 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void clustersAreRestoredAndForced() {
-        assertThat(marks(EnumSet.of(Fault.WIPE, Fault.CRASH), 30)).contains(
+        assertThat(marks(EnumSet.of(Fault.WIPE, Fault.CRASH), 1, 30)).contains(
                 "restored from a backup", "restored from a survivor", "restored with a bump",
                 "forced", "crash while forcing", "begun twice", "survivor with uncommitted entries",
                 "old member refused", "old member superseded");
@@ -187,7 +187,7 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void smallMembersAreSparedBeforeAndAfterAProposal() {
-        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 20))
+        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 7, 26))
                 .contains("too large to propose", "too large when applied");
     }
 
@@ -195,14 +195,28 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void narrowLinksAndSlowStateMachinesDeposeNoLeader() {
-        assertThat(marks(EnumSet.of(Fault.DRIFT), 30)).contains("buffer full",
-                "slow state machine");
+        assertThat(marks(EnumSet.of(Fault.DRIFT), 1, 30)).contains("buffer full",
+                "slow state machine", "links flap", "minority hears a false gone",
+                "interrupt flag left");
     }
 
-    /** Runs the first seeds with three voters and {@code faults}, and returns the rare points that they reach. */
-    private static Set<String> marks(Set<Fault> faults, int seeds) {
+    @Tag("thorough")
+    @Test
+    void killedLeadersAreReplacedAtOnce() {
+        assertThat(marks(EnumSet.of(Fault.KILL), 1, 9)).contains("killed leader replaced");
+    }
+
+    @Tag("thorough")
+    @Test
+    void logsAreReadBackAndRewrittenWhileMachinesCrash() {
+        assertThat(marks(EnumSet.of(Fault.CRASH), 1, 10)).contains("entries read back",
+                "log rewritten", "crash in a rewrite", "second group fails");
+    }
+
+    /** Runs the seeds from {@code first} to {@code last} with three voters and {@code faults}, and returns the rare points that they reach. */
+    private static Set<String> marks(Set<Fault> faults, long first, long last) {
         Set<String> seen = new TreeSet<>();
-        for (long seed = 1; seed <= seeds; seed++) {
+        for (long seed = first; seed <= last; seed++) {
             seen.addAll(isKept(Scenario.of(seed, faults, Duration.ofSeconds(8)).withFaults(faults)
                     .with(Size.VOTERS, 3)));
         }

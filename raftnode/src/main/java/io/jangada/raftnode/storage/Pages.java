@@ -34,6 +34,11 @@ public final class Pages {
         reader = value;
     }
 
+    /** The size of the payloads in all pages. */
+    public long bytes() {
+        return loaded.stream().flatMap(List::stream).mapToLong(entry -> entry.data().size()).sum();
+    }
+
     /** Whether a page has the entry at {@code index}. If not, asks for one. */
     boolean maybeLoad(long index) {
         if (page(index) != null) {

@@ -1,0 +1,126 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.raftnode.RaftStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks that the outage after a killed leader is short (ADR 17): the others elect a leader within half
+ * an election timeout, and answer the writes that were lost with the old one. The checks apply if
+ * nothing else goes wrong meanwhile, and the group uses pre-votes and no leases.
+ */
+final class Failovers {
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+
+    private final World world;
+    private final boolean applies;
+    /** Narrow links and slow state machines may delay any answer. */
+    private final boolean answersAtOnce;
+    /** For each write without an answer, the process that has proposed it. */
+    private final Map<Long, SimulatedMember> open = new TreeMap<>();
+    private long disturbances;
+    private Runnable atNextWrite = () -> {};
+
+    Failovers(World world) {
+        this.world = world;
+        Scenario scenario = world.scenario();
+        applies = scenario.isMild() && scenario.options().preVote()
+                && !scenario.options().leaseReads();
+        answersAtOnce = Bandwidth.Limits.of(scenario.seed()).isEmpty()
+                && !SimulatedMember.maySlowDown(scenario);
+    }
+
+    /** {@code process} proposes the client's write {@code number}. */
+    void proposed(SimulatedMember process, long number) {
+        if (applies) {
+            open.put(number, process);
+            world.later(Duration.ZERO, atNextWrite);
+            atNextWrite = () -> {};
+        }
+    }
+
+    /** Whether the checks apply to this run. */
+    boolean applies() {
+        return applies;
+    }
+
+    /** Runs {@code fault} while the next write is on its way. By chance, a fault would rarely hit one. */
+    void atNextWrite(Runnable fault) {
+        atNextWrite = fault;
+    }
+
+    /** A member answers the client's request {@code number}. */
+    void answered(long number) {
+        open.remove(number);
+    }
+
+    /** Something happens that may make the current outage longer. */
+    void disturbed() {
+        disturbances++;
+    }
+
+    /** {@code process} is about to be killed. */
+    void killed(SimulatedMember process) {
+        disturbed();
+        open.values().removeIf(process::equals);
+        RaftStatus old = process.node().status();
+        if (!applies || !old.isLeader() || !isSettled(process, old)) {
+            return;
+        }
+        Duration timeout = world.scenario().electionTimeout();
+        unlessDisturbed(timeout.dividedBy(2), () -> checkLeader(old));
+        if (answersAtOnce) {
+            Set<Long> waiting = new TreeSet<>(open.keySet());
+            unlessDisturbed(timeout.plus(ANSWER), () -> checkAnswers(old, waiting));
+        }
+    }
+
+    /** Whether all voters follow {@code leader}, reach each other, and may campaign. */
+    private boolean isSettled(SimulatedMember leader, RaftStatus leads) {
+        List<Long> voters = leads.confState().voters();
+        List<SimulatedMember> running = world.processes().stream()
+                .filter(one -> voters.contains(one.id())).toList();
+        return voters.size() >= 3 && running.size() == voters.size()
+                && running.stream().allMatch(one -> {
+                    RaftStatus status = one.node().status();
+                    return status.votes() && status.leader() == leader.id()
+                            && status.term() == leads.term()
+                            && status.confState().equals(leads.confState())
+                            && voters.stream().allMatch(
+                                    id -> id == one.id() || one.host().network().isConnected(id));
+                });
+    }
+
+    private void unlessDisturbed(Duration span, Invariants.Look check) {
+        long before = disturbances;
+        world.later(span, () -> {
+            if (disturbances == before) {
+                world.invariants().keep(check);
+            }
+        });
+    }
+
+    private void checkLeader(RaftStatus old) {
+        if (world.leader().isEmpty()) {
+            throw new Violation("a killed leader is replaced at once", "no member leads half an"
+                    + " election timeout after member " + old.memberId() + " in term "
+                    + old.term());
+        }
+        world.marks().see(Marks.Point.KILLED_LEADER_REPLACED);
+    }
+
+    private void checkAnswers(RaftStatus old, Set<Long> waiting) {
+        for (long number : waiting) {
+            SimulatedMember process = open.get(number);
+            if (process != null) {
+                throw new Violation("a lost write ends early", "member " + process.id()
+                        + " has not answered write " + number + " from term " + old.term());
+            }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Lets the links of the leader flap, in one seed of three. They break and come back within half a tick,
+ * and a minority may hear wrongly that the leader is gone. Neither is a reason for an election (ADR 17).
+ * With {@link Fault#PARTITION}, a majority may hear it too, while the leader goes on serving reads.
+ */
+final class Flaps {
+    private static final Duration QUICK = Duration.ofNanos(100_000);
+    private static final int TIMEOUTS_APART_MAX = 12;
+
+    private final World world;
+    private final Chance chance;
+    private boolean over;
+
+    Flaps(World world) {
+        this.world = world;
+        chance = Chance.of(world.scenario().seed(), "flaps");
+    }
+
+    void begin() {
+        if (chance.once(3)) {
+            next();
+        }
+    }
+
+    void end() {
+        over = true;
+    }
+
+    /* Heartbeats must bring one minority back before the next one hears a report. */
+    private void next() {
+        Duration timeout = world.scenario().electionTimeout();
+        world.later(chance.span(timeout, timeout.multipliedBy(TIMEOUTS_APART_MAX)), () -> {
+            if (!over) {
+                world.leader().ifPresent(this::flap);
+                next();
+            }
+        });
+    }
+
+    private void flap(SimulatedMember leader) {
+        world.failovers().disturbed();
+        List<Long> followers = world.running().stream().map(Seat::id)
+                .filter(id -> id != leader.id()).toList();
+        if (world.scenario().faults().contains(Fault.PARTITION) && chance.once(3)) {
+            deceiveAll(leader.id(), followers);
+            return;
+        }
+        world.trace().tell("the links of member " + leader.id() + " flap");
+        world.marks().see(Marks.Point.LINKS_FLAP);
+        int deceived = chance.between(0, leader.node().status().confState().voters().size() / 2);
+        for (long follower : followers) {
+            Duration span = chance.span(QUICK, world.scenario().tick().dividedBy(2));
+            world.wires().flap(follower, leader.id(), span);
+            if (chance.once(2)) {
+                world.wires().flap(leader.id(), follower, span);
+            }
+            if (chance.once(2) && deceived-- > 0) {
+                world.marks().see(Marks.Point.MINORITY_HEARS_A_FALSE_GONE);
+                world.wires().reportGone(follower, leader.id());
+            }
+        }
+    }
+
+    /** As a firewall that resets connections, and may stay closed for a while. */
+    private void deceiveAll(long leader, List<Long> followers) {
+        boolean cuts = chance.once(2);
+        world.trace().tell("all hear that member " + leader + " is gone"
+                + (cuts ? ", and it is cut off" : ""));
+        world.marks().see(Marks.Point.ALL_HEAR_A_FALSE_GONE);
+        for (long follower : followers) {
+            if (cuts) {
+                world.wires().part(leader, follower);
+            }
+            world.wires().reportGone(follower, leader);
+        }
+        if (cuts) {
+            world.later(chance.span(World.SHORT, World.LONG), world.wires()::heal);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.raft.storage.CompactedException;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.storage.GroupStorage;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
+/** Counts the bytes of the log that a process holds in memory, and checks them against their limit. */
+final class HeldEntries {
+    /** The library promises no such figure to its users, so the simulator looks into the node. */
+    private static final VarHandle PARTS = parts();
+    /** The pages take a quarter of the limit, and each of them may end with one more entry. */
+    private static final int PAGES = 4;
+
+    private HeldEntries() {}
+
+    private static VarHandle parts() {
+        try {
+            return MethodHandles.privateLookupIn(RaftNode.class, MethodHandles.lookup())
+                    .findVarHandle(RaftNode.class, "parts", GroupParts.class);
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException(changed);
+        }
+    }
+
+    /** Call this between two tasks of the member. */
+    static void check(SimulatedMember member, LogLimits limits) {
+        GroupStorage storage = ((GroupParts) PARTS.get(member.node())).storage();
+        long max = limits.memoryBytes();
+        if (storage.bytes() > max) {
+            check(member, "committed entries", committedBytes(storage), max);
+        }
+        check(member, "entries that it has read back", storage.pages().bytes(),
+                max / PAGES + PAGES * SimulatedMember.RECORD_BYTES_MAX);
+    }
+
+    private static long committedBytes(GroupStorage storage) {
+        long from = storage.firstIndexInMemory();
+        long commit = Math.min(storage.initialState().hardState().commit(), storage.lastIndex());
+        try {
+            return from > commit
+                    ? 0
+                    : storage.entries(from, commit + 1, Long.MAX_VALUE).stream()
+                            .mapToLong(entry -> entry.data().size()).sum();
+        } catch (CompactedException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static void check(SimulatedMember member, String what, long bytes, long bytesMax) {
+        if (bytes > bytesMax) {
+            throw new Violation("memory stays within its limits", "member " + member.id()
+                    + " holds " + bytes + " bytes of " + what + ", above " + bytesMax);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.raft.RoleName;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.RaftMetrics;
+import io.jangada.raftnode.RaftObserver;
+import java.time.Duration;
+
+/**
+ * Plays application code that leaves its thread's interrupt flag set, in one seed of three. Checks
+ * that no other code finds the flag: the disk, the network, a client's callback, or the next state
+ * machine, observer or metric. All event loops share the thread of the run, which is a
+ * {@link SharedThread}.
+ */
+final class InterruptFlags {
+    private static final int ONE_IN = 4;
+
+    private final Invariants invariants;
+    private final Marks marks;
+    private final Chance chance;
+    private final boolean leaves;
+
+    InterruptFlags(Scenario scenario, Invariants invariants, Marks marks) {
+        this.invariants = invariants;
+        this.marks = marks;
+        chance = Chance.of(scenario.seed(), "interrupts");
+        leaves = chance.once(3);
+    }
+
+    /** Sets the flag now and then. Application code calls this last. */
+    void maybeLeave() {
+        if (leaves && chance.once(ONE_IN)) {
+            marks.see(Marks.Point.INTERRUPT_FLAG_LEFT);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Checks the flag as {@code code} begins to run. */
+    void check(String code) {
+        if (Thread.interrupted()) {
+            throw invariants.broken("an interrupt flag does not spread",
+                    code + " finds the flag that other code has left");
+        }
+    }
+
+    /** Metrics that check the flag, and may leave it. */
+    RaftMetrics metrics() {
+        return !leaves ? RaftMetrics.NONE : new RaftMetrics() {
+            @Override
+            public void proposalEnded(long group, ProposalEnd end, Duration latency) {
+                call("a metric");
+            }
+
+            @Override
+            public void walForced(Duration duration) {
+                call("a metric");
+            }
+
+            @Override
+            public void walWritten(long bytes) {
+                call("a metric");
+            }
+        };
+    }
+
+    /** An observer that checks the flag, and may leave it. */
+    RaftObserver observer() {
+        return new RaftObserver() {
+            @Override
+            public void leaderChanged(long leader, long term) {
+                call("an observer");
+            }
+
+            @Override
+            public void roleChanged(RoleName role, long term) {
+                call("an observer");
+            }
+
+            @Override
+            public void snapshotTaken(AppliedState at) {
+                call("an observer");
+            }
+        };
+    }
+
+    private void call(String code) {
+        check(code);
+        maybeLeave();
+    }
+}
