@@ -23,6 +23,7 @@ import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
@@ -136,7 +137,7 @@ public final class RaftHost implements AutoCloseable {
                 from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
                 from.disk(), new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax()),
                 new Turns(nodeLoop, fileWork, transport.network()::isCongested), snapshots,
-                transport.network(),
+                new SnapshotSlots(nodeLoop, from.loops().clock()), transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
                 from.loops(), fileWork, instruments, from.random(),

@@ -645,6 +645,7 @@ public final class RaftNode<R> {
         membership.stop();
         versions.stop();
         parts.storage().release();
+        parts.host().snapshotSlots().leave(parts.config().group());
         ended.complete(null);
         parts.standing().stopped(failure);
     }

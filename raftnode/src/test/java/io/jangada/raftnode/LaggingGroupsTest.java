@@ -10,6 +10,7 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalClient;
 import io.jangada.raftnode.host.WalWriter;
@@ -20,7 +21,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many groups of a host lag at once, and share its limits. */
 final class LaggingGroupsTest {
@@ -64,6 +68,29 @@ final class LaggingGroupsTest {
         assertThat(hadRoom).containsExactly(false);
         assertThat(led.get(1).node().status().stopped()).isTrue();
         assertThat(led.getLast().journal().lines()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupsPassOnTheOnlyFreeSlotForSnapshots(boolean isPersistent) throws IOException {
+        Cluster cluster = new Cluster(1, group -> group.snapshotCount(3).catchUpEntries(1));
+        RaftHost host = cluster.open(1);
+        for (int group = 1; group <= GROUPS; group++) {
+            led.add(cluster.startGroup(host, group, GroupStart.NEW,
+                    isPersistent ? new Journal().keepState() : new Journal()));
+        }
+        SnapshotSlots slots = led.getFirst().node().votingGroup().parts().host().snapshotSlots();
+        LongStream.rangeClosed(101, 104).forEach(other -> slots.take(other, () -> {}));
+        for (int i = 0; i < 5; i++) {
+            led.forEach(one -> cluster.result(one.node().propose(Journal.line("line"))));
+        }
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        assertThat(led).allMatch(one -> one.node().status().firstIndex() <= 2);
+
+        slots.release(101);
+        cluster.loops.runFor(Duration.ofSeconds(1));
+
+        assertThat(led).allMatch(one -> one.node().status().firstIndex() > 2);
     }
 
     @Test

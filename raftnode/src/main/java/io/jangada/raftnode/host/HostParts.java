@@ -22,6 +22,7 @@ import java.util.random.RandomGenerator;
  * @param writer writes the log
  * @param turns lets groups apply, send and read old entries in turns; for the node loop
  * @param snapshots the snapshot files
+ * @param snapshotSlots limits the snapshots that groups make at once; for the node loop
  * @param network the network to the peers
  * @param peers the members of each group
  * @param loops creates loops, and has the clock and the background threads
@@ -34,7 +35,8 @@ import java.util.random.RandomGenerator;
  */
 public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, EventLoop applyLoop,
         Disk disk, WalWriter writer, Turns turns,
-        SnapshotStore snapshots, Network network, HostPeers peers, EventLoops loops,
+        SnapshotStore snapshots, SnapshotSlots snapshotSlots, Network network,
+        HostPeers peers, EventLoops loops,
         FileWork fileWork, Instruments instruments, RandomGenerator random, Losses losses,
         SlabPool slabs,
         LogMemory logMemory) {}

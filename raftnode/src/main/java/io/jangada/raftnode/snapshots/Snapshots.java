@@ -17,6 +17,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotReceiver;
@@ -99,6 +100,7 @@ public final class Snapshots implements SnapshotSource {
 
     private final long group;
     private final SnapshotStore store;
+    private final SnapshotSlots slots;
     private final Executor background;
     private final Executor fileWork;
     private final EventLoop nodeLoop;
@@ -150,6 +152,7 @@ public final class Snapshots implements SnapshotSource {
         group = config.group();
         snapshotCount = config.snapshotCount();
         store = host.snapshots();
+        slots = host.snapshotSlots();
         background = host.loops().background();
         fileWork = host.fileWork();
         nodeLoop = host.nodeLoop();
@@ -219,7 +222,7 @@ public final class Snapshots implements SnapshotSource {
             busy = true;
             writing = true;
             fileFailed = false;
-            owner().takeState(state -> background.execute(() -> write(state, true)));
+            begin(true);
         }
     }
 
@@ -256,8 +259,13 @@ public final class Snapshots implements SnapshotSource {
     public void makeDurable() {
         if (!busy) {
             busy = true;
-            owner().takeState(state -> background.execute(() -> write(state, false)));
+            begin(false);
         }
+    }
+
+    private void begin(boolean fileWanted) {
+        slots.take(group, () -> owner()
+                .takeState(state -> background.execute(() -> write(state, fileWanted))));
     }
 
     /** About the size that it takes to make the state durable; 0 if that is unknown, or the state machine has its own storage. */
@@ -281,6 +289,9 @@ public final class Snapshots implements SnapshotSource {
                 state.persist();
                 AppliedState at = state.at();
                 owner().onNodeLoop(() -> {
+                    if (!writing) {
+                        slots.release(group);
+                    }
                     madeIndex = fileWanted ? at.index() : madeIndex;
                     durable(at);
                 });
@@ -306,6 +317,7 @@ public final class Snapshots implements SnapshotSource {
             state.writeTo(out);
             SnapshotFile file = out.commit();
             owner().onNodeLoop(() -> {
+                slots.release(group);
                 newest = file;
                 writing = false;
                 fileFailed = false;
@@ -318,6 +330,7 @@ public final class Snapshots implements SnapshotSource {
             boolean isStopped = e instanceof InterruptedIOException;
             LOGGER.log(isStopped ? Level.DEBUG : Level.WARNING, "snapshot not written", e);
             owner().onNodeLoop(() -> {
+                slots.release(group);
                 busy = busy && isPersistent;
                 writing = false;
                 madeIndex = isPersistent ? 0 : madeIndex;

@@ -18,6 +18,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
@@ -67,7 +68,7 @@ class PartialSnapshotTest {
         partial = new PartialSnapshot(new HostParts(7, 1, loop, loop, disk,
                 new WalWriter(wal, loop, instruments, Long.MAX_VALUE),
                 new Turns(loop, loop, peer -> false), store,
-                network,
+                new SnapshotSlots(loop, loops.clock()), network,
                 new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
                 new FileWork(loops.background()), instruments,
                 random, member,
