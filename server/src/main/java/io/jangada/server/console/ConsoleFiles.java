@@ -7,23 +7,19 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The files of the console's page. No path leads to any other file. Thread-safe: each file is read once, at its first request. */
 public final class ConsoleFiles {
     private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
-    private static final String SCRIPT = "text/javascript; charset=utf-8";
-    private static final String STYLE = "text/css; charset=utf-8";
-    /** The content types by file name. */
-    private static final Map<String, String> TYPES = Map.ofEntries(
-            Map.entry("index.html", "text/html; charset=utf-8"),
-            Map.entry("console.css", STYLE), Map.entry("icon.svg", "image/svg+xml"),
-            Map.entry("main.js", SCRIPT), Map.entry("api.js", SCRIPT),
-            Map.entry("dom.js", SCRIPT), Map.entry("figures.js", SCRIPT),
-            Map.entry("flow.js", SCRIPT), Map.entry("picture.js", SCRIPT),
-            Map.entry("requests.js", SCRIPT), Map.entry("cluster.js", SCRIPT),
-            Map.entry("charts.js", SCRIPT), Map.entry("data.js", SCRIPT),
-            Map.entry("uPlot.iife.min.js", SCRIPT), Map.entry("uPlot.min.css", STYLE));
+    /** The content types by the ending of a file's name. */
+    private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8",
+            "css", "text/css; charset=utf-8", "js", "text/javascript; charset=utf-8", "svg",
+            "image/svg+xml");
+    private static final Pattern NAME = Pattern
+            .compile("(?:[a-z][a-z-]*|uPlot\\.iife\\.min|uPlot\\.min)\\.(html|css|js|svg)");
 
     private final Map<String, File> files = new ConcurrentHashMap<>();
 
@@ -37,7 +33,11 @@ public final class ConsoleFiles {
     /** The file {@code name}. An empty name means the page itself. */
     public Optional<File> find(String name) {
         String known = name.isEmpty() ? "index.html" : name;
-        return Optional.ofNullable(TYPES.get(known))
+        Matcher parts = NAME.matcher(known);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(TYPES.get(parts.group(1)))
                 .map(type -> files.computeIfAbsent(known, one -> read(one, type)));
     }
 

@@ -1,23 +1,67 @@
 // The member's answers. The token of a user lives in this module alone: not in the address, not in a cookie, not on disk.
 
+/** The time limit of a question for figures. The member waits less than a second for its peers. */
+const askMillis = 3000;
+/** The time limit of a call. The member itself gives up on a request after 7 s. */
+const callMillis = 15_000;
+
 let token = "";
 let loginNeeded = () => {};
 
-/** Calls `action` whenever the member wants to know who asks. */
+/**
+ * Calls `action` whenever the member wants to know who asks.
+ * @param {() => void} action
+ */
 export function whenLoginIsNeeded(action) {
   loginNeeded = action;
 }
 
+/** The member has answered with an error. */
 export class Refused extends Error {
+  /**
+   * @param {string} message
+   * @param {number} code the HTTP status
+   */
   constructor(message, code) {
     super(message.replace(/^etcdserver: /, ""));
     this.code = code;
   }
 }
 
+/**
+ * The text of anything that was thrown.
+ * @param {unknown} error
+ */
+export function reason(error) {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/**
+ * Runs `work`, and ends it after `millis`.
+ * @template T
+ * @param {number} millis
+ * @param {(signal: AbortSignal) => Promise<T>} work
+ */
+async function within(millis, work) {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(new Error(`the member did not answer within ${millis / 1000} s`)), millis);
+  try {
+    return await work(limit.signal);
+  } catch (error) {
+    throw limit.signal.aborted ? limit.signal.reason : error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/**
+ * @param {string} path
+ * @param {{method?: string, body?: string, headers?: Record<string, string>, signal: AbortSignal}} options
+ */
 async function answer(path, options) {
-  const headers = token ? {authorization: token} : {};
-  const response = await fetch(path, {...options, headers, cache: "no-store", credentials: "omit"});
+  const headers = {...options.headers, ...(token ? {authorization: token} : {})};
+  // Without credentials, the browser would send no client certificate.
+  const response = await fetch(path, {...options, headers, cache: "no-store", credentials: "same-origin"});
   if (!response.ok) {
     const error = await response.json().catch(() => ({message: `HTTP ${response.status}`}));
     const message = error.message ?? error.error?.message ?? `HTTP ${response.status}`;
@@ -30,28 +74,46 @@ async function answer(path, options) {
   return response;
 }
 
-/** What the console's own part of the member says. */
-export async function ask(question) {
-  return (await answer(`/console/api/${question}`)).json();
+/**
+ * What the console's own part of the member says.
+ * @param {string} question
+ * @returns {Promise<any>}
+ */
+export function ask(question) {
+  return within(askMillis, async signal => (await answer(`/console/api/${question}`, {signal})).json());
 }
 
-/** A method of the JSON API. */
-export async function call(method, request = {}) {
-  return (await answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request)})).json();
+/**
+ * A method of the JSON API. If it ends without an answer, the member may still apply it.
+ * @param {string} method
+ * @param {object} [request]
+ * @param {Record<string, string>} [headers]
+ * @returns {Promise<any>}
+ */
+export function call(method, request = {}, headers = {}) {
+  return within(callMillis, async signal =>
+    (await answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request), headers, signal})).json());
 }
 
-/** A method that answers with a line for each message, until `signal` ends it. */
+/**
+ * A method that answers with a line for each message, until `signal` ends it. Only the start has a time limit.
+ * @param {string} method
+ * @param {object} request
+ * @param {(message: any) => void} each
+ * @param {AbortSignal} signal
+ */
 export async function stream(method, request, each, signal) {
-  const response = await answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request), signal});
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  const response = await within(callMillis, limit =>
+    answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request), signal: AbortSignal.any([signal, limit])}));
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
-  for (;;) {
+  while (reader) {
     const {done, value} = await reader.read();
     if (done) {
       return;
     }
     const lines = (rest + value).split("\n");
-    rest = lines.pop();
+    rest = lines.pop() ?? "";
     for (const line of lines.filter(text => text)) {
       const message = JSON.parse(line);
       if (message.error) {
@@ -62,6 +124,10 @@ export async function stream(method, request, each, signal) {
   }
 }
 
+/**
+ * @param {string} name
+ * @param {string} password
+ */
 export async function login(name, password) {
   token = (await call("auth/authenticate", {name, password})).token;
 }
@@ -74,7 +140,10 @@ export function isLoggedIn() {
   return token !== "";
 }
 
-/** Bytes as the JSON API has them, of a text. */
+/**
+ * The bytes of a text, as the JSON API has them.
+ * @param {string} text
+ */
 export function encode(text) {
   let binary = "";
   for (const byte of new TextEncoder().encode(text)) {
@@ -83,15 +152,20 @@ export function encode(text) {
   return btoa(binary);
 }
 
+/** @param {string | undefined} base64 */
 function bytes(base64) {
   return Uint8Array.from(atob(base64 ?? ""), char => char.charCodeAt(0));
 }
 
-/** Bytes as text; those that are none as \x00. */
+/**
+ * Bytes as text; those that are none as \x00.
+ * @param {string | undefined} base64
+ */
 export function decode(base64) {
   const all = bytes(base64);
   try {
     const text = new TextDecoder("utf-8", {fatal: true, ignoreBOM: true}).decode(all);
+    // eslint-disable-next-line no-control-regex -- It finds control characters, to show them.
     return text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/g,
       char => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`);
   } catch {
@@ -100,7 +174,10 @@ export function decode(base64) {
   }
 }
 
-/** The range of all keys that begin with `prefix`. */
+/**
+ * The range of all keys that begin with `prefix`.
+ * @param {string} prefix
+ */
 export function prefixed(prefix) {
   const first = bytes(encode(prefix));
   let last = first.length - 1;

@@ -1,8 +1,7 @@
 // The second view: the members side by side, what has happened, and charts.
 import {facts, fill, h, say} from "./dom.js";
-import {between, number, quantile, size, time, total} from "./figures.js";
+import {between, number, quantile, role, size, time, total} from "./figures.js";
 import {chartGrid} from "./charts.js";
-import {role} from "./flow.js";
 
 const changes = {ADD_NODE: "became a voter", ADD_LEARNER_NODE: "became a learner", REMOVE_NODE: "was removed", UPDATE_NODE: "changed"};
 

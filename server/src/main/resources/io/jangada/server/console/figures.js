@@ -1,29 +1,49 @@
 // Rates and quantiles: the member tells counts since its start, and the page takes the difference of two answers.
 
-/** How often a second something happened between two answers; `count` finds its count. */
+/** @import {Figures, Times} from "./types.js" */
+
+/**
+ * How often a second something happened between two answers.
+ * @param {Figures | null | undefined} before
+ * @param {Figures} now
+ * @param {(figures: Figures) => number} count finds the count in an answer
+ */
 export function rate(before, now, count) {
   const seconds = before ? (now.millis - before.millis) / 1000 : 0;
-  return seconds > 0 ? Math.max(0, count(now) - count(before)) / seconds : 0;
+  return before && seconds > 0 ? Math.max(0, count(now) - count(before)) / seconds : 0;
 }
 
+/** @type {Times} */
 const none = {least: 0, counts: []};
 
-/** The times that `find` gives, between two answers. */
+/**
+ * The times that `find` gives, between two answers.
+ * @template T
+ * @param {T | null | undefined} before
+ * @param {T} now
+ * @param {(answer: T) => Times | undefined} find
+ * @returns {Times}
+ */
 export function between(before, now, find) {
   const last = find(now) ?? none;
-  const first = (before && find(before)) ?? none;
+  const first = (before && find(before)) || none;
   const counts = last.counts.map((count, at) => Math.max(0, count - (first.counts[at] ?? 0)));
   return {least: last.least, counts};
 }
 
+/** @param {Times | undefined} times */
 export function total(times) {
   return times ? times.counts.reduce((sum, count) => sum + count, 0) : 0;
 }
 
-/** The time in seconds within which the part `q` was done, by a straight line through its bucket; null if nothing happened. */
+/**
+ * The time in seconds within which the part `q` was done, by a straight line through its bucket; null if nothing happened.
+ * @param {Times | undefined} times
+ * @param {number} q
+ */
 export function quantile(times, q) {
   const wanted = total(times) * q;
-  if (wanted === 0) {
+  if (!times || wanted === 0) {
     return null;
   }
   let seen = 0;
@@ -39,7 +59,11 @@ export function quantile(times, q) {
   return times.least * 2 ** times.counts.length;
 }
 
-/** Several times as one; their first bounds are the same. */
+/**
+ * Several times as one; their first bounds are the same.
+ * @param {Times[]} all
+ * @returns {Times}
+ */
 export function joined(all) {
   const known = all.filter(times => times && times.counts.length > 0);
   return known.length === 0 ? none : {
@@ -51,14 +75,17 @@ export function joined(all) {
 const plain = new Intl.NumberFormat("en", {maximumFractionDigits: 0});
 const short = new Intl.NumberFormat("en", {notation: "compact", maximumSignificantDigits: 3});
 
+/** @param {number | null | undefined} value */
 export function number(value) {
   return value === undefined || value === null ? "–" : plain.format(value);
 }
 
+/** @param {number} value */
 export function perSecond(value) {
   return value === 0 ? "0/s" : value < 1 ? "< 1/s" : `${short.format(value)}/s`;
 }
 
+/** @param {number | null | undefined} seconds */
 export function time(seconds) {
   if (seconds === null || seconds === undefined) {
     return "–";
@@ -70,6 +97,24 @@ export function time(seconds) {
   return millis >= 10 ? `${Math.round(millis)} ms` : `${Math.max(0.01, millis).toFixed(millis >= 1 ? 1 : 2)} ms`;
 }
 
+/**
+ * A time that has passed, roughly.
+ * @param {number} millis
+ */
+export function age(millis) {
+  const seconds = Math.round(millis / 1000);
+  return seconds < 120 ? `${seconds} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+/**
+ * The role of a member, in words.
+ * @param {{role: string}} figures
+ */
+export function role(figures) {
+  return figures.role.startsWith("FOLLOWER") ? "follower" : figures.role.toLowerCase().replaceAll("_", "-");
+}
+
+/** @param {number | null | undefined} bytes */
 export function size(bytes) {
   if (bytes === undefined || bytes === null) {
     return "–";
@@ -81,16 +126,20 @@ export function size(bytes) {
 
 const writes = ["Put", "DeleteRange", "Txn", "LeaseGrant", "LeaseRevoke", "Compaction"];
 
-/** What the page shows of a member, from two of its answers. */
+/**
+ * What the page shows of a member, from two of its answers.
+ * @param {Figures | null | undefined} before
+ * @param {Figures} now
+ */
 export function flows(before, now) {
-  const times = name => between(before, now, one => one.times[name]);
+  const times = (/** @type {string} */ name) => between(before, now, one => one.times[name]);
   const seconds = before ? (now.millis - before.millis) / 1000 : 0;
-  const per = count => seconds > 0 ? count / seconds : 0;
+  const per = (/** @type {number} */ count) => seconds > 0 ? count / seconds : 0;
   const written = joined(writes.map(times));
   const reads = times("Range");
   const peers = (now.peers ?? []).map(peer => {
     const old = before?.peers?.find(one => one.id === peer.id);
-    const of = find => old ? per(Math.max(0, find(peer) - find(old))) : 0;
+    const of = (/** @type {(one: typeof peer) => number} */ find) => old ? per(Math.max(0, find(peer) - find(old))) : 0;
     return {
       ...peer,
       sentRate: of(one => one.sent.messages),
@@ -101,7 +150,7 @@ export function flows(before, now) {
       tripEver: peer.trips,
     };
   });
-  const sum = find => peers.reduce((all, peer) => all + find(peer), 0);
+  const sum = (/** @type {(one: typeof peers[0]) => number} */ find) => peers.reduce((all, peer) => all + find(peer), 0);
   const own = now.progress?.[now.id];
   return {
     now, peers, written, reads,

@@ -1,6 +1,6 @@
 // The first view: the picture with the traffic of this member, what is inside its parts, and single requests on their way.
 import {facts, fill, h, say} from "./dom.js";
-import {flows, number, perSecond, quantile, size, summary, time} from "./figures.js";
+import {flows, number, perSecond, quantile, role, size, summary, time} from "./figures.js";
 import {flowsOf, picture} from "./picture.js";
 import {requests} from "./requests.js";
 
@@ -46,10 +46,6 @@ function inside(name, of) {
 }
 
 let names = id => id;
-
-export function role(now) {
-  return now.role === "LEADER" ? "leader" : now.role.startsWith("FOLLOWER") ? "follower" : now.role.toLowerCase().replaceAll("_", " ");
-}
 
 /** The view. `update` takes two answers of the member, and the cluster's. */
 export function flowView(context) {

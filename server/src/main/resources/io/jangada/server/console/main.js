@@ -4,7 +4,8 @@ import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
 import {clusterView} from "./cluster.js";
 import {dataView} from "./data.js";
-import {flowView, role} from "./flow.js";
+import {role} from "./figures.js";
+import {flowView} from "./flow.js";
 
 const views = {flow: ["Flow", flowView], cluster: ["Cluster", clusterView], data: ["Data", dataView]};
 const place = document.getElementById("view");
