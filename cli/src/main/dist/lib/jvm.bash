@@ -17,6 +17,7 @@ major() {
 # The package's own runtime, then JAVA_HOME, then the java on the PATH, then the newest under the usual folders.
 find_java() {
   local candidate version best="" best_version=20
+  # shellcheck disable=SC2154 # The script that reads this file sets home.
   for candidate in "$home/runtime" "${JAVA_HOME:-/nonexistent}"; do
     [ -d "$candidate" ] || continue
     version=$(major "$candidate")
