@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
+import io.jangada.cli.print.StandardError;
 import java.io.UncheckedIOException;
 import java.util.Set;
 import picocli.CommandLine.IExitCodeExceptionMapper;
@@ -28,14 +29,14 @@ final class Failures {
     static int report(Exception failure, String prefix) {
         if (failure instanceof CommandFailure known) {
             if (!known.text().isEmpty()) {
-                System.err.println(prefix + known.text());
+                StandardError.say(prefix + known.text());
             }
             return known.exitCode();
         }
         Throwable told = failure instanceof UncheckedIOException && failure.getCause() != null
                 ? failure.getCause()
                 : failure;
-        System.err.println(
+        StandardError.say(
                 prefix + (told.getMessage() == null ? told.toString() : told.getMessage()));
         return FAILED;
     }
@@ -47,7 +48,7 @@ final class Failures {
             failure.getCommandLine().usage(System.out); // Like etcdctl, explains a group without a command.
             return 0;
         }
-        System.err.println(prefix(command) + text(failure, command));
+        StandardError.say(prefix(command) + text(failure, command));
         return command.userObject() instanceof IExitCodeExceptionMapper own
                 ? own.getExitCode(failure)
                 : FAILED;

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.print.StandardError;
 import io.jangada.cli.tracing.Collector;
 import io.jangada.server.DiskFailedException;
 import io.jangada.server.EtcdServer;
@@ -70,7 +71,7 @@ final class ServerCommand implements Callable<Integer> {
         try {
             parsed = FlagArguments.parse(arguments);
         } catch (FlagSyntaxException malformed) {
-            System.err.println("jangada: " + malformed.getMessage()
+            StandardError.say("jangada: " + malformed.getMessage()
                     + " (see: jangada server --help)");
             return BAD_SYNTAX;
         }

@@ -17,7 +17,7 @@ public record RangeAnswer(RangeResponse response, boolean valuesOnly) implements
     public void simple(Lines lines) {
         for (KeyValue pair : response.getKvsList()) {
             if (!valuesOnly) {
-                lines.bytes(pair.getKey());
+                lines.key(pair.getKey());
             }
             lines.bytes(pair.getValue());
         }

@@ -13,13 +13,13 @@ import io.jangada.cli.print.Lines;
  * @param response of the server
  */
 public record RoleAnswer(String role, AuthRoleGetResponse response) implements Answer {
-    private static final String EVERYTHING = "\t[, <open ended>";
+    private static final String EVERYTHING = "[, <open ended>";
 
     @Override
     public void simple(Lines lines) {
         lines.line("Role " + role);
         if (role.equals("root") && response.getPermCount() == 0) { // This role has all permissions.
-            lines.line("KV Read:").line(EVERYTHING).line("KV Write:").line(EVERYTHING);
+            lines.line("KV Read:").indented(EVERYTHING).line("KV Write:").indented(EVERYTHING);
             return;
         }
         lines.line("KV Read:");
@@ -31,7 +31,7 @@ public record RoleAnswer(String role, AuthRoleGetResponse response) implements A
     private void permissions(Lines lines, Permission.Type type) {
         for (Permission one : response.getPermList()) {
             if (one.getPermType() == type || one.getPermType() == Permission.Type.READWRITE) {
-                lines.line("\t" + KeyRange.of(one).describedWithPrefix());
+                lines.indented(KeyRange.of(one).describedWithPrefix());
             }
         }
     }

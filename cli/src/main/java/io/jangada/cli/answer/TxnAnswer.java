@@ -43,7 +43,7 @@ public record TxnAnswer(TxnResponse response) implements Answer {
             case RESPONSE_PUT -> new PutAnswer(operation.getResponsePut());
             case RESPONSE_DELETE_RANGE -> new DeleteAnswer(operation.getResponseDeleteRange());
             case RESPONSE_TXN -> new TxnAnswer(operation.getResponseTxn());
-            case RESPONSE_NOT_SET -> new Told("", operation);
+            case RESPONSE_NOT_SET -> new Told(List.of(), operation);
         };
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.cli.log.Logging;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
+import io.jangada.cli.print.StandardError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class ClientOptions {
             refused = e.getStatus();
         }
         if (refused.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            etcd.unreachable().forEach(System.err::println);
+            etcd.unreachable().forEach(StandardError::say);
         }
         throw CommandFailure.error(Refusals.text(refused));
     }

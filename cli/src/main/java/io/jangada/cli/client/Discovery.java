@@ -3,6 +3,7 @@ package io.jangada.cli.client;
 
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
+import io.jangada.cli.print.StandardError;
 import io.jangada.server.config.Bootstrap;
 import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.SrvRecords;
@@ -38,7 +39,7 @@ public final class Discovery {
         if (takesPlain || !url.startsWith("http://")) {
             return true;
         }
-        System.err.println("ignoring discovered insecure endpoint " + GoText.quoted(url));
+        StandardError.say("ignoring discovered insecure endpoint " + GoText.quoted(url));
         return false;
     }
 }

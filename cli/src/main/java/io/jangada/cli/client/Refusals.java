@@ -3,6 +3,7 @@ package io.jangada.cli.client;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.jangada.cli.print.TerminalText;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -16,8 +17,12 @@ public final class Refusals {
 
     private Refusals() {}
 
-    /** The message for the user: the server's own, if there is one. */
+    /** The message for the user: the server's own, if there is one. It is one line. */
     public static String text(Status status) {
+        return TerminalText.line(message(status));
+    }
+
+    private static String message(Status status) {
         String description = String.valueOf(status.getDescription());
         if (description.startsWith(OF_THE_SERVER)) {
             return description;

@@ -7,6 +7,7 @@ import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.cli.print.CommandFailure;
+import io.jangada.cli.print.StandardError;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -93,7 +94,7 @@ public final class Session implements AutoCloseable {
     private void giveUp() {
         if (!closed) {
             if (!holds) {
-                System.err.println("Error: context canceled");
+                StandardError.say("Error: context canceled");
             }
             close();
             Runtime.getRuntime().halt(holds ? 0 : 1);

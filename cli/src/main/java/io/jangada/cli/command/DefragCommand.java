@@ -9,6 +9,7 @@ import io.jangada.cli.client.Refusals;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Printer;
+import io.jangada.cli.print.StandardError;
 import io.jangada.server.StartException;
 import io.jangada.server.StoppedMember;
 import io.jangada.server.config.ConfigException;
@@ -61,7 +62,7 @@ public final class DefragCommand implements Callable<Integer> {
                     + GoText.duration(System.nanoTime() - start));
             return true;
         } catch (StatusRuntimeException refused) {
-            System.err.println("Failed to defragment etcd member[" + endpoint + "]. took "
+            StandardError.say("Failed to defragment etcd member[" + endpoint + "]. took "
                     + GoText.duration(System.nanoTime() - start) + ". ("
                     + Refusals.text(refused.getStatus()) + ")");
             return false;
@@ -71,7 +72,7 @@ public final class DefragCommand implements Callable<Integer> {
     private static int defragment(String directory) {
         try {
             StoppedMember.defragment(ServerConfig.builder("stopped", Path.of(directory)).build());
-            System.err.println("finished defragmenting directory " + directory);
+            StandardError.say("finished defragmenting directory " + directory);
             return 0;
         } catch (StartException | ConfigException failed) {
             throw CommandFailure.error("Failed to defragment etcd data[" + directory + "] ("

@@ -5,6 +5,7 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.cli.answer.DeleteAnswer;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.print.GoText;
+import io.jangada.cli.print.StandardError;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,7 +26,7 @@ public final class DelCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         DeleteRangeRequest request = arguments.request();
         if (arguments.isUnmarkedRange()) {
-            System.err.println("Warning: Keys between " + GoText.quoted(request.getKey())
+            StandardError.say("Warning: Keys between " + GoText.quoted(request.getKey())
                     + " and " + GoText.quoted(request.getRangeEnd())
                     + " will be deleted. Press Ctrl-C within 2 seconds to keep them."
                     + " With --range there is no delay.");

@@ -6,6 +6,7 @@ import io.jangada.api.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.cli.client.EtcdClient;
 import io.jangada.cli.client.Refusals;
+import io.jangada.cli.print.StandardError;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ final class EndpointChoice {
                 try {
                     question.ask(chosen.maintenance(endpoint), endpoint);
                 } catch (StatusRuntimeException refused) {
-                    System.err.println(failure.formatted(endpoint) + " ("
+                    StandardError.say(failure.formatted(endpoint) + " ("
                             + Refusals.text(refused.getStatus()) + ")");
                     last = Optional.of(refused);
                 }

@@ -6,6 +6,7 @@ import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.EtcdClient;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
+import io.jangada.cli.print.StandardError;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,7 +39,7 @@ final class EndpointHealthCommand implements Callable<Integer> {
             var answer = new HealthAnswer(List.copyOf(answers));
             printer.print(answer);
             if (printer.format() == Format.SIMPLE) {
-                answer.failures().forEach(System.err::println);
+                answer.failures().forEach(StandardError::say);
             }
             if (!answer.endpoints().stream().allMatch(HealthAnswer.Of::isHealthy)) {
                 throw CommandFailure.error("unhealthy cluster");

@@ -2,6 +2,7 @@
 package io.jangada.cli.command;
 
 import io.jangada.cli.print.CommandFailure;
+import io.jangada.cli.print.StandardError;
 import io.jangada.server.Restoration;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;
@@ -76,7 +77,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 ? name + "=" + initialAdvertisePeerUrls
                 : initialCluster;
         for (String member : members.split(",", -1)) {
-            System.err.println("added member " + member); // Scripts wait for this line of etcdutl's.
+            StandardError.say("added member " + member); // Scripts wait for this line of etcdutl's.
         }
         return 0;
     }

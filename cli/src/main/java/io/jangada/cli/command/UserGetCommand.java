@@ -35,8 +35,8 @@ final class UserGetCommand implements Callable<Integer> {
             AuthUserGetResponse response = etcd.auth()
                     .userGet(AuthUserGetRequest.newBuilder().setName(user).build());
             if (!detail) {
-                printer.print(new Told("User: " + user + "\nRoles:" + String.join("",
-                        response.getRolesList().stream().map(role -> " " + role).toList()),
+                printer.print(new Told(List.of("User: " + user, "Roles:" + String.join("",
+                        response.getRolesList().stream().map(role -> " " + role).toList())),
                         response));
                 return;
             }

@@ -27,7 +27,7 @@ final class UserListCommand implements Callable<Integer> {
         return client.run((etcd, printer) -> {
             AuthUserListResponse response = etcd.auth()
                     .userList(AuthUserListRequest.getDefaultInstance());
-            printer.print(new Told(String.join("\n", response.getUsersList()), response));
+            printer.print(new Told(response.getUsersList(), response));
         });
     }
 }

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.Refusals;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Printer;
+import io.jangada.cli.print.StandardError;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine;
@@ -50,13 +51,13 @@ final class WatchDialog {
         List<String> words = Words.of(line);
         String first = words.isEmpty() ? "" : words.getFirst();
         if (words.isEmpty()) {
-            System.err.println("Invalid command: " + line + " (watch and progress supported)");
+            StandardError.say("Invalid command: " + line + " (watch and progress supported)");
         } else if (first.equals("progress")) {
             stream.askForProgress();
         } else if (!first.equals("watch")) {
-            System.err.println("Invalid command " + line + " (only support watch)");
+            StandardError.say("Invalid command " + line + " (only support watch)");
         } else if (words.size() < 2 && otherwise.isEmpty()) {
-            System.err.println(
+            StandardError.say(
                     "Invalid command " + line + " (command type or key is not provided)");
         } else {
             watch(words.subList(1, words.size()));
@@ -100,7 +101,7 @@ final class WatchDialog {
 
     private void report(Status refusal) {
         if (!isOver) { // Else this program has closed the connection itself.
-            System.err.println("Error: " + Refusals.text(refusal));
+            StandardError.say("Error: " + Refusals.text(refusal));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.cli.answer.WatchAnswer;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Printer;
+import io.jangada.cli.print.StandardError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class WatchOutput {
         WatchStream.Heard heard = stream.next();
         WatchResponse response = heard.response();
         if (response.getCanceled()) {
-            System.err.println("watch was canceled (" + reason(response) + ")");
+            StandardError.say("watch was canceled (" + reason(response) + ")");
             printer.print(new WatchAnswer(response));
             throw CommandFailure.interrupted("watch is canceled by the server");
         }
@@ -63,7 +64,7 @@ final class WatchOutput {
                         GoText.quoted(event.getKv().getKey()), "ETCD_WATCH_VALUE",
                         GoText.quoted(event.getKv().getValue())));
         if (failure.isPresent()) {
-            System.err.println("command ["
+            StandardError.say("command ["
                     + String.join(" ", program.stream().map(GoText::quoted).toList()) + "] error ("
                     + failure.get().text() + ")");
             throw CommandFailure.alreadyTold();

@@ -3,6 +3,7 @@ package io.jangada.cli.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
+import io.jangada.cli.print.TerminalText;
 
 /**
  * Formats a log event as a line for people, like etcd: time, level, caller and message, separated by tabs, then the event's fields as JSON.
@@ -18,7 +19,7 @@ public final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
         LogLine line = LogLine.of(event);
         StringBuilder text = new StringBuilder(160).append(line.time()).append('\t')
                 .append(line.level()).append('\t').append(line.caller()).append('\t')
-                .append(line.message());
+                .append(TerminalText.line(line.message()));
         if (!line.fields().isEmpty()) {
             JsonText.fields(text.append("\t{"), line.fields(), " ");
             text.append('}');

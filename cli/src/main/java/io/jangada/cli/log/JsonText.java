@@ -1,13 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.log;
 
-import java.util.Locale;
+import io.jangada.cli.print.TerminalText;
 import java.util.Map;
 
 /** Writes objects of JSON on one line. Pure functions. */
 final class JsonText {
-    private static final int CONTROL_END = 0x20;
-
     private JsonText() {}
 
     /**
@@ -44,16 +42,7 @@ final class JsonText {
         switch (c) {
             case '"' -> out.append("\\\"");
             case '\\' -> out.append("\\\\");
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            default -> {
-                if (c < CONTROL_END) {
-                    out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                } else {
-                    out.append(c);
-                }
-            }
+            default -> TerminalText.append(out, c);
         }
     }
 }

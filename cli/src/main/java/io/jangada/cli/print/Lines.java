@@ -5,12 +5,16 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.mvcc.KeyValue;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 
-/** Collects lines and writes them at once. Texts are UTF-8. Used by one thread. */
+/**
+ * Collects lines and writes them at once. Texts are UTF-8, and never {@linkplain TerminalText control a terminal}. Keys and values are
+ * exact unless a terminal shows them. Used by one thread.
+ */
 public final class Lines {
     private final ByteString.Output gathered = ByteString.newOutput();
     private final boolean hex;
+    /** The launcher sets the property if standard output is a terminal. */
+    private final boolean isTerminal = Boolean.getBoolean("jangada.terminal");
 
     /**
      * No lines yet.
@@ -21,19 +25,28 @@ public final class Lines {
         this.hex = hex;
     }
 
-    /** Adds a line of text. */
+    /** Adds one line of text. */
     public Lines line(String text) {
-        write(ByteString.copyFrom(text, StandardCharsets.UTF_8));
-        return this;
+        return write(ByteString.copyFromUtf8(TerminalText.line(text)));
     }
 
-    /** Adds a line with a key or value, as it is or in hexadecimal. */
-    public Lines bytes(ByteString bytes) {
+    /** The same after a tab. */
+    public Lines indented(String text) {
+        gathered.write('\t');
+        return line(text);
+    }
+
+    /** Adds a line with a key, as it is or in hexadecimal. */
+    public Lines key(ByteString key) {
+        return isTerminal && !hex ? line(TerminalText.key(key)) : bytes(key);
+    }
+
+    /** The same for a value, which may have several lines. */
+    public Lines bytes(ByteString value) {
         if (hex) {
-            return line(GoText.hex(bytes));
+            return line(GoText.hex(value));
         }
-        write(bytes);
-        return this;
+        return write(isTerminal ? ByteString.copyFromUtf8(TerminalText.value(value)) : value);
     }
 
     /** Adds bytes as they are, without a newline. */
@@ -45,7 +58,7 @@ public final class Lines {
 
     /** Adds a line with the key and one with the value. */
     public Lines pair(KeyValue pair) {
-        return bytes(pair.getKey()).bytes(pair.getValue());
+        return key(pair.getKey()).bytes(pair.getValue());
     }
 
     /** Adds a field; its value is printed as it is. */
@@ -120,8 +133,9 @@ public final class Lines {
         return gathered.toByteString().toStringUtf8();
     }
 
-    private void write(ByteString line) {
+    private Lines write(ByteString line) {
         raw(line);
         gathered.write('\n');
+        return this;
     }
 }

@@ -15,14 +15,14 @@ import java.util.Locale;
 public record Table(List<String> headings, List<List<String>> rows) {
 
     /**
-     * Copies the lists, and formats the headings.
+     * Copies the lists, formats the headings, and makes each cell one line.
      *
      * @throws IllegalArgumentException if a row does not have one cell for each column
      */
     public Table {
         headings = headings.stream()
                 .map(heading -> heading.replace('_', ' ').toUpperCase(Locale.ROOT)).toList();
-        rows = rows.stream().map(List::copyOf).toList();
+        rows = rows.stream().map(row -> row.stream().map(TerminalText::line).toList()).toList();
         for (List<String> row : rows) {
             if (row.size() != headings.size()) {
                 throw new IllegalArgumentException(

@@ -77,6 +77,20 @@ class LoggingTest {
     }
 
     @Test
+    void aNameIsTextInTheMessageAndInAFieldOfBothFormats() throws Exception {
+        String name = "a\u001b[31m\nb" + Character.toString(0x9b);
+        for (String format : List.of("console", "json")) {
+            Path file = folder.resolve(format);
+            Logging.configure("info", format, List.of(file.toString()));
+
+            LoggerFactory.getLogger(LoggingTest.class).info("met {} user={}", name, name);
+
+            assertThat(Files.readAllLines(file)).singleElement().asString().containsSubsequence(
+                    "met a\\u001b[31m\\nb\\u009b", "\"a\\u001b[31m\\nb\\u009b\"");
+        }
+    }
+
+    @Test
     void fullFileIsReplacedByANewOne() throws Exception {
         Path active = folder.resolve("jangada.log");
         Logging.configure("info", "console", List.of(active.toString()),
