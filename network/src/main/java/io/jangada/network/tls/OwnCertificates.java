@@ -26,6 +26,11 @@ public final class OwnCertificates {
         this.clock = clock;
     }
 
+    /** The member's certificates with their chains, and the authorities in its file. */
+    public List<KnownCertificate> certificates() {
+        return material.known(tls);
+    }
+
     /** When the first of the certificates expires. */
     public Instant expiry() {
         return Stream.of(material.acceptor(), material.dialer())

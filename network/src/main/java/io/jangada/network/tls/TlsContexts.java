@@ -20,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -88,6 +89,8 @@ public final class TlsContexts {
 
     /** Written by the thread that has just read the files, read by handshakes. */
     private volatile Contexts current;
+    /** Written by the thread that has just read the files, read by any thread. */
+    private volatile List<KnownCertificate> certificates = List.of();
 
     private TlsContexts(PeerTls tls, Executor blocking, InstantSource clock)
             throws TlsFileException {
@@ -137,6 +140,21 @@ public final class TlsContexts {
     /** The contexts from the last check of the files, without another check. Any thread. */
     public Contexts latest() {
         return current;
+    }
+
+    /** The certificates of the {@linkplain #latest latest} contexts, with their chains, and the authorities in the file. Any thread. */
+    public List<KnownCertificate> certificates() {
+        return certificates;
+    }
+
+    /**
+     * Checks the files now, without a handshake, and uses them if they have changed. Blocks.
+     *
+     * @return why the files are invalid, so that the former ones stay in use; empty if they are valid
+     */
+    public synchronized Optional<String> reload() {
+        look();
+        return reported.isEmpty() ? Optional.empty() : Optional.of(reported);
     }
 
     /**
@@ -206,7 +224,9 @@ public final class TlsContexts {
         TlsMaterial material = TlsMaterial.load(tls);
         warnIfExpired(material.certificate());
         try {
-            return new Contexts(acceptor(material), dialer(material));
+            Contexts loaded = new Contexts(acceptor(material), dialer(material));
+            certificates = material.known(tls);
+            return loaded;
         } catch (IOException | RuntimeException e) {
             // The TLS library throws many kinds of exceptions for an unsuitable key or certificate.
             throw new TlsFileException(tls.certificateFile(), "cannot be used for TLS: "

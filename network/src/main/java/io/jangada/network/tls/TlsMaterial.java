@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The content of the files of a {@link PeerTls}. Immutable.
@@ -40,6 +41,26 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
         List<KeyFiles> dialer = tls.options().dialerKeys();
         return new TlsMaterial(acceptor, dialer.isEmpty() ? acceptor : shown(dialer.getFirst()),
                 authorities, RevokedSerials.read(tls.options().revocationFiles()));
+    }
+
+    /** The chains, and then the authorities of the file. The operating system renews its own authorities, so they are left out. */
+    List<KnownCertificate> known(PeerTls tls) {
+        Stream<KnownCertificate> shown = Stream.concat(
+                known(tls.certificateFile(), false, acceptor.chain()),
+                tls.options().dialerKeys().stream().limit(1)
+                        .flatMap(keys -> known(keys.certificateFile(), false, dialer.chain())));
+        Stream<KnownCertificate> trusted = switch (tls.trust()) {
+            case PeerTrust.Mutual mutual -> known(mutual.authorityFile(), true, authorities);
+            case PeerTrust.AcceptorOnly only -> known(only.authorityFile(), true, authorities);
+            case PeerTrust.PublicAuthorities ignored -> Stream.empty();
+            case PeerTrust.Anyone ignored -> Stream.empty();
+        };
+        return Stream.concat(shown, trusted).distinct().toList();
+    }
+
+    private static Stream<KnownCertificate> known(Path file, boolean isTrusted,
+            List<X509Certificate> certificates) {
+        return certificates.stream().map(one -> KnownCertificate.of(file, isTrusted, one));
     }
 
     X509Certificate certificate() {
