@@ -51,6 +51,7 @@ import io.jangada.raftnode.messages.Outbox;
 import io.jangada.raftnode.reads.LocalReads;
 import io.jangada.raftnode.reads.ReadRounds;
 import io.jangada.raftnode.recovery.Acknowledgements;
+import io.jangada.raftnode.recovery.GroupReader;
 import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
@@ -415,6 +416,9 @@ public final class RaftNode<R> {
      */
     public void addObserver(RaftObserver observer) {
         requireNonNull(observer, "observer");
+        if (observer instanceof GroupReader reader) {
+            reader.reads(votingGroup);
+        }
         front.execute(() -> parts.standing().add(observer));
     }
 

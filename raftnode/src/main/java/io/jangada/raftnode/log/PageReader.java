@@ -56,6 +56,7 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
         }
         LOGGER.log(Level.ERROR, "old entries cannot be read, lagging members get a snapshot group="
                 + parts.config().group() + " index=" + from, failure);
+        parts.standing().failedToRead(parts.host().loops().clock().nanos());
         unreadable.accept(applied);
         parts.storage().pages().loaded(List.of());
     }

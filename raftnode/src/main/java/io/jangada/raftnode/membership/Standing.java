@@ -10,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +43,8 @@ public final class Standing {
     private volatile ConfState confState;
     private volatile Electorate electorate;
     private volatile boolean removed;
+    private volatile OptionalLong rivalNanos = OptionalLong.empty();
+    private volatile OptionalLong unreadableNanos = OptionalLong.empty();
 
     /**
      * Starts as a follower without a leader, in {@code term}, with all entries up to {@code index}
@@ -138,6 +141,34 @@ public final class Standing {
 
     public void stateFull(boolean now) {
         stateFull = now;
+    }
+
+    /** Whether the log or the state waits for room on the disk; any thread. */
+    public boolean lacksRoom() {
+        return logFull || stateFull;
+    }
+
+    /** Whether entries that wait for the state machine have used up the log's share of the disk; any thread. */
+    public boolean isBacklogFull() {
+        return backlogFull;
+    }
+
+    /** When this member, leading alone, last heard the leader of another group of its number; any thread. */
+    public OptionalLong rivalNanos() {
+        return rivalNanos;
+    }
+
+    public void heardRival(long nowNanos) {
+        rivalNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** When this member last failed to read old entries; any thread. */
+    public OptionalLong unreadableNanos() {
+        return unreadableNanos;
+    }
+
+    public void failedToRead(long nowNanos) {
+        unreadableNanos = OptionalLong.of(nowNanos);
     }
 
     /** Returns whether this is a change. */

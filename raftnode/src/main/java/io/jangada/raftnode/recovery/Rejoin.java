@@ -56,6 +56,8 @@ public final class Rejoin {
     /** Since when it has seemed that nobody can be elected; empty while it does not. */
     private OptionalLong stuckSinceNanos = OptionalLong.empty();
     private boolean hasWarned;
+    /** Written by the node loop, read by any thread. */
+    private volatile boolean isStuck;
 
     public Rejoin(GroupParts parts, Node node,
             Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership) {
@@ -69,6 +71,12 @@ public final class Rejoin {
         begun.clear();
         withLoss.clear();
         stuckSinceNanos = OptionalLong.empty();
+        isStuck = false;
+    }
+
+    /** Whether too many voters have lost data for an election. Any thread. */
+    public boolean isStuck() {
+        return isStuck;
     }
 
     /** Whether this member leads, and {@code peer} is a voter. */
@@ -113,13 +121,15 @@ public final class Rejoin {
         boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint() && intact;
         if (!canTell || whole > conf.voters().size() / 2) {
             stuckSinceNanos = OptionalLong.empty();
+            isStuck = false;
             return;
         }
         long nowNanos = parts.host().loops().clock().nanos();
         if (stuckSinceNanos.isEmpty()) {
             stuckSinceNanos = OptionalLong.of(nowNanos);
         }
-        if (!hasWarned && nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS) {
+        isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
+        if (!hasWarned && isStuck) {
             hasWarned = true;
             LOGGER.log(Level.ERROR, "nobody can be elected any more: too many voters have lost"
                     + " data, as after their disks were put back to copies that were not made"

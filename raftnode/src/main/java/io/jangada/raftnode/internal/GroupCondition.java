@@ -1,0 +1,71 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.internal;
+
+import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.recovery.GroupReader;
+import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.VotingRight;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** The troubles of a running group that its status does not show. It only reads what the group keeps anyway. Thread-safe; never blocks. */
+public final class GroupCondition {
+    private final VotingGroup group;
+    private final Standing standing;
+
+    private GroupCondition(VotingGroup group) {
+        this.group = group;
+        this.standing = group.parts().standing();
+    }
+
+    /** The condition of a group; {@code addObserver} is that method of its {@code RaftNode}. */
+    public static GroupCondition of(Consumer<RaftObserver> addObserver) {
+        List<VotingGroup> read = new ArrayList<>();
+        GroupReader reader = read::add;
+        addObserver.accept(reader);
+        return new GroupCondition(read.getFirst());
+    }
+
+    /** Whether the log or the state waits for room on the disk. */
+    public boolean lacksRoom() {
+        return standing.lacksRoom();
+    }
+
+    /** Whether entries that wait for the state machine have used up the log's share of the disk. */
+    public boolean isBacklogFull() {
+        return standing.isBacklogFull();
+    }
+
+    /** The duration of the log's current force so far; 0 if there is none. */
+    public long forcingNanos() {
+        return group.parts().host().writer().forcingNanos();
+    }
+
+    /** Whether this member has lost data, and waits for its repair. */
+    public boolean hasLostData() {
+        return group.votingRight().state() == VotingRight.State.LOST_DATA;
+    }
+
+    /** Whether this member began the group anew and alone, although the group has other members. */
+    public boolean isLeftBehind() {
+        return group.votingRight().state() == VotingRight.State.LEFT_BEHIND;
+    }
+
+    /** Whether too many voters have lost data for an election. */
+    public boolean isUnelectable() {
+        return group.rejoin().isStuck();
+    }
+
+    /** When this member, leading alone, last heard the leader of another group of its number; by the host's clock. */
+    public OptionalLong rivalNanos() {
+        return standing.rivalNanos();
+    }
+
+    /** When this member last failed to read old entries; by the host's clock. */
+    public OptionalLong unreadableNanos() {
+        return standing.unreadableNanos();
+    }
+}
