@@ -37,6 +37,7 @@ import io.jangada.server.grpc.RateGuard;
 import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
@@ -75,11 +76,12 @@ final class ClientServices implements AutoCloseable {
      * @param traces the timelines of requests
      * @param timelines makes them
      * @param sampler chooses calls for distributed tracing
+     * @param reports tells the member's judgement of its health
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
             CorruptGuard corrupt, LongAnswers answers, ResponseBudget budget,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
-            Timelines timelines, Sampler sampler) {}
+            Timelines timelines, Sampler sampler, ReportService reports) {}
 
     /**
      * The services of a member.
@@ -119,6 +121,7 @@ final class ClientServices implements AutoCloseable {
                 new MaintenanceService(member, snapshots,
                         parts.corruption()::hashBeforeCompaction),
                 new HealthService(member), new TraceService(parts.traces(), access),
+                parts.reports(),
                 ProtoReflectionServiceV1.newInstance());
         guards = List.of(new RateGuard(config.limits(), clock::nanos), access,
                 parts.budget(), parts.corrupt(),

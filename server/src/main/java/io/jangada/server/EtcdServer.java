@@ -56,6 +56,8 @@ import io.jangada.server.internal.EmptyState;
 import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.internal.Publisher;
 import io.jangada.server.internal.Readiness;
+import io.jangada.server.internal.health.Checkup;
+import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
@@ -224,8 +226,7 @@ public final class EtcdServer implements AutoCloseable {
             if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {
                 config.checkFirstStart();
             }
-            server.listen();
-            server.run();
+            server.run(server.listen());
         } catch (StartException refused) {
             server.giveUp(refused);
         } catch (ConfigException | IOException | RuntimeException | LinkageError failed) {
@@ -248,7 +249,7 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private void listen() throws StartException, IOException {
+    private HttpSite listen() throws StartException, IOException {
         config.tlsNotes().forEach(LOGGER::warn);
         TlsContexts clientTls = tls.clients().orElse(null);
         for (ServerUrl url : config.listenPeerUrls()) {
@@ -269,9 +270,10 @@ public final class EtcdServer implements AutoCloseable {
         own(opening);
         opening.open();
         ports = opening;
+        return site;
     }
 
-    private void run() throws StartException, IOException {
+    private void run(HttpSite site) throws StartException, IOException {
         peerOptions = tls.peers();
         Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
         EtcdImport.run(config);
@@ -341,6 +343,7 @@ public final class EtcdServer implements AutoCloseable {
         FirstVersion first = new FirstVersion(started, Applier.VERSION, host::version);
         first.start();
         corruption.start(started);
+        ReportService reports = judgeHealth(started, host, site);
         LeaderDesk desk = new LeaderDesk(started, leases,
                 new ClusterChanges(started, host.network()::isConnected));
         Timelines timelines = new Timelines(traces, node, host::ask, started::name,
@@ -350,7 +353,7 @@ public final class EtcdServer implements AutoCloseable {
         console.show(traces);
         ClientServices.Parts parts = new ClientServices.Parts(started, auth, tokens,
                 new LeaderCalls(started, desk, host::ask), corruptGuard, answers, budget,
-                corruption, host::ask, traces, timelines, sampler);
+                corruption, host::ask, traces, timelines, sampler, reports);
         if (node.status().confState().voters().size() != 1) {
             WarmUp.run(); // Meanwhile, the member finds a leader. A single member does not wait for that.
         }
@@ -365,6 +368,16 @@ public final class EtcdServer implements AutoCloseable {
         } else {
             serve(parts, hub, first);
         }
+    }
+
+    /* The metrics, the console and the doctor all show this one judgement. */
+    private ReportService judgeHealth(LocalMember started, RaftHost host, HttpSite site) {
+        Checkup checkup = Checkup.start(started, host, tls.opened(), loops.background());
+        ReportService reports = new ReportService(checkup, () -> auth.state().enabled());
+        metrics.attachHealth(() -> checkup.latest().gauges());
+        console.showHealth(() -> checkup.latest().json());
+        site.showFindings(reports::forAnyone);
+        return reports;
     }
 
     /* Measures the size of the state often enough to enforce even a small quota. */

@@ -12,7 +12,9 @@ import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ final class MemberTls {
 
     private final ServerConfig config;
     private final Executor blocking;
+    private final Map<String, TlsContexts> opened = new HashMap<>();
 
     /**
      * The TLS contexts of {@code config}.
@@ -63,19 +66,26 @@ final class MemberTls {
             throws IOException {
         return switch (side) {
             case TlsSide.Plain ignored -> Optional.empty();
-            case TlsSide.Files(PeerTls tls) -> Optional.of(open(tls));
+            case TlsSide.Files(PeerTls tls) -> Optional.of(open(name, tls));
             case TlsSide.SelfMade made -> {
                 Path directory = config.dataDir().resolve(SELF_SIGNED).resolve(name);
                 new FileDisk().createDirectories(directory); // Only its owner may read it.
-                yield Optional.of(open(SelfSigned
+                yield Optional.of(open(name, SelfSigned
                         .in(directory, hosts, made.validity(), InstantSource.system())
                         .withOptions(made.options())));
             }
         };
     }
 
-    private TlsContexts open(PeerTls tls) throws IOException {
-        return TlsContexts.open(tls, blocking, InstantSource.system());
+    private TlsContexts open(String name, PeerTls tls) throws IOException {
+        TlsContexts contexts = TlsContexts.open(tls, blocking, InstantSource.system());
+        opened.put(name + "s", contexts);
+        return contexts;
+    }
+
+    /** The contexts that are open, for {@code clients} and for {@code peers}. */
+    Map<String, TlsContexts> opened() {
+        return Map.copyOf(opened);
     }
 
     private static List<String> hosts(List<ServerUrl> listen, List<ServerUrl> advertise) {

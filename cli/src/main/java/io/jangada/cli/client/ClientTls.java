@@ -9,13 +9,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine.Option;
 
 /**
@@ -68,6 +72,37 @@ public final class ClientTls {
         return scheme.startsWith("unix")
                 ? Grpc.newChannelBuilder(socket(address), credentials)
                 : NettyChannelBuilder.forTarget(HostLookup.target(address), credentials);
+    }
+
+    /**
+     * Prepares a request over HTTP/1.1, without a proxy.
+     *
+     * @throws IOException if the endpoint is a Unix socket, or no URL
+     */
+    HttpURLConnection http(String endpoint, String path) throws IOException {
+        Matcher parts = ENDPOINT.matcher(endpoint);
+        boolean hasScheme = parts.matches();
+        String scheme = hasScheme ? parts.group(1) : "";
+        if (scheme.startsWith("unix")) {
+            throw new IOException("no HTTP over a Unix socket: " + endpoint);
+        }
+        URI url;
+        try {
+            url = new URI((isEncrypted(scheme) ? "https://" : "http://")
+                    + (hasScheme ? parts.group(2) : endpoint)).resolve(path);
+        } catch (URISyntaxException malformed) {
+            throw new IOException(malformed);
+        }
+        var request = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
+        request.setInstanceFollowRedirects(false);
+        if (request instanceof HttpsURLConnection encrypted
+                && sslContext() instanceof JdkSslContext jdk) {
+            encrypted.setSSLSocketFactory(jdk.context().getSocketFactory());
+            if (takesEveryone) {
+                encrypted.setHostnameVerifier((host, session) -> takesEveryone);
+            }
+        }
+        return request;
     }
 
     /* gRPC's URI for a Unix socket. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -10,6 +11,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -26,6 +28,11 @@ import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.health.ReportService;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -42,6 +49,7 @@ public final class EtcdClient implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token",
             Metadata.ASCII_STRING_MARSHALLER);
     private static final long RETRY_MILLIS = 200;
+    private static final int REPORT_BYTES_MAX = 1 << 20;
     private static final String AUTH_FAILED = "etcdserver: authentication failed, invalid user ID or password";
     private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
 
@@ -127,6 +135,56 @@ public final class EtcdClient implements AutoCloseable {
                 CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(
                         connecting.requestTimeoutMillis(), TimeUnit.MILLISECONDS),
                 StringValue.of(kind)).getValue();
+    }
+
+    /**
+     * The judgement of the member at {@code endpoint}, as JSON.
+     *
+     * @throws StatusRuntimeException if there is no answer, or the member does not judge itself
+     */
+    public String findings(String endpoint) {
+        return report(channel(endpoint), ReportService.FINDINGS);
+    }
+
+    /**
+     * As much of the judgement as a caller without a user may see, as JSON. It needs no log-in, and so no majority. Empty if the member does
+     * not answer, or does not judge itself.
+     */
+    public Optional<String> levels(String endpoint) {
+        try {
+            return switch (plain(endpoint).getState(false)) {
+                case READY -> Optional.of(report(plain(endpoint), ReportService.LEVELS));
+                // A member that has never served keeps gRPC waiting, but answers HTTP/1.1.
+                case CONNECTING -> Optional.of(httpGet(endpoint, ReportService.PATH));
+                case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> Optional.empty();
+            };
+        } catch (StatusRuntimeException | IOException ignored) {
+            return Optional.empty();
+        }
+    }
+
+    private String report(Channel channel, MethodDescriptor<Empty, StringValue> method) {
+        return ClientCalls.blockingUnaryCall(channel, method,
+                CallOptions.DEFAULT.withDeadlineAfter(connecting.requestTimeoutMillis(),
+                        TimeUnit.MILLISECONDS),
+                Empty.getDefaultInstance()).getValue();
+    }
+
+    private String httpGet(String endpoint, String path) throws IOException {
+        HttpURLConnection request = connecting.tls().http(endpoint, path);
+        int timeoutMillis = Math.clamp(connecting.dialTimeoutMillis(), 1, Integer.MAX_VALUE);
+        request.setConnectTimeout(timeoutMillis);
+        request.setReadTimeout(timeoutMillis);
+        try (InputStream body = request.getInputStream()) {
+            return new String(body.readNBytes(REPORT_BYTES_MAX), StandardCharsets.UTF_8);
+        } finally {
+            request.disconnect();
+        }
+    }
+
+    /** Whether the connection to {@code endpoint} is ready for calls. */
+    public boolean isConnected(String endpoint) {
+        return plain(endpoint).getState(false) == ConnectivityState.READY;
     }
 
     /**
@@ -237,7 +295,7 @@ public final class EtcdClient implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    private Channel plain(String endpoint) {
+    private ManagedChannel plain(String endpoint) {
         ManagedChannel channel = channels.get(endpoint);
         if (channel == null) {
             throw new IllegalArgumentException("not one of the endpoints: " + endpoint);

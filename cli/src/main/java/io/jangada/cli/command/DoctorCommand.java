@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 @Command(name = "doctor", description = {
     "Check a cluster, or a member before it starts, and say what to do.",
     "",
-    "jangada doctor               the cluster: quorum, lag, space, alarms, versions, clocks",
+    "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
+    "                             certificates, pauses, versions, clocks",
     "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
     "                             directory, fsync, clock, open files, ports, names, certificates",
     "",

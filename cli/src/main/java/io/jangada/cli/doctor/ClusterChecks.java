@@ -1,107 +1,185 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.doctor;
 
-import io.jangada.api.etcd.AlarmMember;
-import io.jangada.api.etcd.AlarmType;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.doctor.Survey.Seen;
+import io.jangada.cli.doctor.Survey.Silent;
 import io.jangada.cli.print.GoText;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.health.Check;
+import io.jangada.server.internal.health.LagFacts;
+import io.jangada.server.internal.health.QuorumFacts;
+import io.jangada.server.internal.health.Report;
+import io.jangada.server.internal.health.StoreFacts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Judges a running cluster: quorum, lag, space, alarms, versions and clocks. Immutable.
+ * Reports on a running cluster. It shows each member's judgement of itself, and adds what only a client can see: who answers, whether a read
+ * and a write pass, and whether clusters, API versions and clocks agree. To a member that does not judge itself, it applies the members' own
+ * rules, as far as a status has the facts. Immutable.
  *
  * @param survey what the members have said
  */
 public record ClusterChecks(Survey survey) {
-    /** By default, a leader keeps so many entries for slow members. A member that is further behind needs a snapshot. */
-    private static final long LAG_ENTRIES_MAX = 5_000;
-    private static final int FULL_PERCENT = 80;
     /** etcd warns of a greater difference between two members. */
     private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(1);
-    private static final String FREE_SPACE = "Compact the history (jangada compaction REVISION), then"
-            + " run jangada defrag --cluster; or raise --quota-backend-bytes.";
+    private static final String CLOCK = "clock";
+    private static final List<String> ORDER = Stream
+            .concat(Stream.of(Check.values()).map(Check::label), Stream.of(CLOCK)).toList();
+    /** The good news for the checks that need the judgement of each member. */
+    private static final Map<Check, String> JUDGED_WELL = Map.of(
+            Check.PEERS, "no connection between members fails",
+            Check.DISK, "all have room",
+            Check.FSYNC, "none was slow in the last minute",
+            Check.PAUSES, "no process stood still in the last minute");
 
     /** The results of all checks that the survey allows. */
     public Findings findings() {
-        if (survey.seen().isEmpty()) {
-            return new Findings(new TreeMap<>(survey.silent()).values().stream()
-                    .map(why -> Finding.problem("members", why,
-                            "Check --endpoints and the flags for"
-                                    + " TLS. To check a member before it starts: jangada doctor server FLAGS"))
-                    .toList());
-        }
         Map<String, List<String>> clusters = namesBy(
                 status -> GoText.id(status.getHeader().getClusterId()));
         if (clusters.size() > 1) {
             return new Findings(List.of(Finding.problem("members",
                     "they belong to different clusters: " + clusters,
-                    "Correct --endpoints. If these should be one cluster, stop the strays, empty"
-                            + " their directories, and add them with jangada member add.")));
+                    "Correct --endpoints. If these should be one cluster, save a backup of each, and find out which"
+                            + " one has your data. Then stop the others, move their directories away, and add them"
+                            + " with jangada member add.")));
         }
-        return new Findings(Stream.of(members(), quorum(), lag(), space(), alarms(), versions(),
-                clocks()).flatMap(List::stream).toList());
+        List<Finding> found = new ArrayList<>(survey.members().isEmpty() ? endpoints() : members());
+        found.addAll(service());
+        reports()
+                .forEach(report -> report.findings().stream().map(Finding::of).forEach(found::add));
+        found.addAll(byStatus());
+        found.addAll(versions());
+        found.addAll(clocks());
+        Set<String> checked = found.stream().map(Finding::check).collect(Collectors.toSet());
+        goodNews().stream().filter(one -> !checked.contains(one.check())).forEach(found::add);
+        found.addAll(unjudged());
+        return new Findings(found.stream().distinct().sorted(Comparator
+                .comparing(one -> ORDER.contains(one.check())
+                        ? ORDER.indexOf(one.check())
+                        : ORDER.size()))
+                .toList());
+    }
+
+    private List<Report> reports() {
+        return Stream.concat(survey.seen().stream().map(Seen::report),
+                new TreeMap<>(survey.silent()).values().stream().map(Silent::report))
+                .flatMap(Optional::stream).toList();
+    }
+
+    /** Without a membership, only the endpoints can be named. */
+    private List<Finding> endpoints() {
+        List<Finding> found = new ArrayList<>();
+        for (Silent one : new TreeMap<>(survey.silent()).values()) {
+            if (one.isConnected()) {
+                found.add(Finding.problem("members", one.why(),
+                        "The member runs, but does not tell its status. With authentication, give --user or --cert."
+                                + " A log-in with a password needs a majority, and room on its disks."));
+            } else if (one.report().isPresent()) {
+                found.add(Finding.problem("members",
+                        "the member does not serve clients yet: " + one.why(),
+                        "It waits for a leader, or catches up."));
+            } else {
+                found.add(
+                        Finding.problem("members", one.why(), "Check --endpoints and the flags for"
+                                + " TLS. To check a member before it starts: jangada doctor server FLAGS"));
+            }
+        }
+        if (!survey.seen().isEmpty()) {
+            found.add(Finding.warning("members", "no member that answers tells the list of members",
+                    "A learner does not tell it. Add a voter to --endpoints."));
+        }
+        return found;
     }
 
     private List<Finding> members() {
-        List<Finding> found = new ArrayList<>();
-        for (Member member : survey.members()) {
-            String name = name(member.getID());
-            if (member.getName().isEmpty()) {
-                found.add(Finding.warning("members", name + " was added, but has never started",
-                        "Start it, or remove it: jangada member remove " + name));
-            } else if (survey.seen().stream().noneMatch(one -> one.id() == member.getID())) {
-                found.add(Finding.warning("members", name + " does not answer: " + silence(member),
-                        "Start it, or read its log. If its disk is lost, start it with an empty"
-                                + " directory."));
-            } else if (member.getIsLearner()) {
-                found.add(Finding.warning("members", name + " is a learner, and does not vote",
-                        "If it should vote: jangada member promote " + GoText.id(member.getID())));
-            }
-        }
-        return Findings.or(found,
-                Finding.ok("members", survey.members().size() + " of " + survey.members().size()
-                        + " answer"));
+        return survey.members().stream()
+                .filter(member -> survey.seen().stream()
+                        .noneMatch(one -> one.id() == member.getID()))
+                .map(this::absent).toList();
     }
 
-    private String silence(Member member) {
-        return member.getClientURLsList().stream()
-                .flatMap(url -> Optional.ofNullable(survey.silent().get(url)).stream()).findFirst()
+    /* Without a majority, the absent member may have the only copy of the latest writes. So only a cluster that serves can spare it. */
+    private Finding absent(Member member) {
+        String name = name(member.getID());
+        boolean isSpare = serves();
+        Optional<Silent> silent = member.getClientURLsList().stream()
+                .flatMap(url -> Optional.ofNullable(survey.silent().get(url)).stream()).findFirst();
+        String why = silent.map(Silent::why)
                 .orElse(member.getClientURLsList() + " leads to another member");
+        if (reports().stream().anyMatch(report -> report.member() == member.getID())
+                || silent.filter(Silent::isConnected).isPresent()) {
+            return Finding.warning("members", name + " runs, but does not serve this client"
+                    + silent.map(one -> ": " + one.why()).orElse(" yet"),
+                    "Read its log, unless another finding says why.");
+        }
+        if (member.getName().isEmpty()) {
+            return isSpare
+                    ? Finding.warning("members", name + " was added, but has never started",
+                            "Start it, or remove it: jangada member remove " + name)
+                    : Finding.warning("members",
+                            name + " has not told its name and its client URLs",
+                            "Start it, and keep its directory.");
+        }
+        return Finding.warning("members", name + " does not answer: " + why,
+                "Start it, or read its log; jangada doctor server FLAGS says why it does not start. "
+                        + (isSpare
+                                ? "If its disk is lost, start it with an empty directory."
+                                : "Keep its directory: it may have writes that the others lack."));
     }
 
-    private List<Finding> quorum() {
+    /** Whether a leader answers, and has had a majority for a read and a write. */
+    private boolean serves() {
+        return survey.refusal().isEmpty() && survey.writeRefusal().isEmpty()
+                && survey.seen().stream().anyMatch(one -> one.status().getLeader() != 0);
+    }
+
+    /** What the read and the write have shown. */
+    private List<Finding> service() {
+        List<Finding> found = new ArrayList<>();
         long voters = survey.members().stream().filter(member -> !member.getIsLearner()).count();
         if (!survey.refusal().isEmpty()) {
-            return List.of(Finding.problem("quorum",
-                    "a linearizable read fails: " + survey.refusal(),
-                    "Start at least " + (voters / 2 + 1) + " of the " + voters
-                            + " voters, and check the"
-                            + " peer ports. If too many are lost, see docs/operating.md: \"After the"
-                            + " loss of a majority\"."));
-        }
-        List<Finding> found = new ArrayList<>();
-        survey.seen().stream().filter(one -> one.status().getLeader() == 0)
-                .forEach(one -> found
-                        .add(Finding.warning("quorum", name(one.id()) + " knows no leader",
-                                "Check that it can reach the peer ports of the others.")));
-        if (voters % 2 == 0) {
+            found.add(failedRead(voters));
+        } else if (voters > 0 && voters % 2 == 0) {
             found.add(evenVoters(voters));
         }
-        StatusResponse newest = survey.seen().stream().map(Seen::status)
-                .max(Comparator.comparingLong(StatusResponse::getRaftTerm)).orElseThrow();
-        return Findings.or(found, Finding.ok("quorum",
-                name(newest.getLeader()) + " leads in term " + newest.getRaftTerm()));
+        if (survey.writeRefusal().equals(EtcdError.NO_SPACE.status().getDescription())) {
+            found.add(Finding.problem("disk",
+                    "the cluster refuses writes, because disks are full: " + survey.writeRefusal(),
+                    "Make room on the disks of the members. They go on by themselves."));
+        } else if (!survey.writeRefusal().isEmpty()) {
+            found.add(Finding.problem("quorum", "a write fails: " + survey.writeRefusal(),
+                    "Check the disks and the load of the members, and try again."));
+        }
+        return found;
+    }
+
+    private Finding failedRead(long voters) {
+        String fact = "a linearizable read fails: " + survey.refusal();
+        long answering = survey.seen().stream().filter(one -> !one.status().getIsLearner()).count();
+        if (answering <= voters / 2) {
+            return Finding.problem("quorum",
+                    fact + "; no majority: " + answering + " of the " + voters
+                            + " voters " + (answering == 1 ? "answers" : "answer") + ", and "
+                            + (voters / 2 + 1) + " are needed",
+                    QuorumFacts.WAY_OUT);
+        }
+        return survey.seen().stream().anyMatch(one -> one.status().getLeader() == one.id())
+                ? Finding.problem("quorum", fact,
+                        "There is a leader. Check its disk and its load, and try again.")
+                : Finding.problem("quorum", fact + "; no majority has elected a leader",
+                        QuorumFacts.WAY_OUT);
     }
 
     static Finding evenVoters(long count) {
@@ -110,63 +188,48 @@ public record ClusterChecks(Survey survey) {
                 "Use an odd number of voters.");
     }
 
+    /** The members' own rules, for the facts of those that do not judge themselves. */
+    private List<Finding> byStatus() {
+        Map<Long, String> names = survey.members().stream()
+                .collect(Collectors.toMap(Member::getID, Member::getName, (first, next) -> first));
+        boolean leaderJudges = survey.seen().stream()
+                .anyMatch(one -> one.status().getLeader() == one.id() && one.report().isPresent());
+        List<io.jangada.server.internal.health.Finding> found = new ArrayList<>();
+        for (Seen one : survey.seen()) {
+            StatusResponse status = one.status();
+            String name = name(one.id());
+            // A leader knows the lag of its followers, but not that of a member that is cut off.
+            if (one.report().isEmpty() || !leaderJudges || status.getLeader() == 0) {
+                LagFacts.behind(name, behind(one)).ifPresent(found::add);
+            }
+            if (one.report().isPresent()) {
+                continue;
+            }
+            if (status.getLeader() == 0) {
+                found.add(QuorumFacts.noLeader(name));
+            }
+            if (status.getIsLearner()) {
+                found.add(QuorumFacts.learner(name, one.id()));
+            }
+            // The quota is 0 from etcd before 3.6.
+            found.addAll(new StoreFacts(status.getDbSize(), status.getDbSizeQuota(),
+                    survey.alarms(), names).judge(name));
+        }
+        return found.stream().map(Finding::of).toList();
+    }
+
     /* The log grows while the members answer. So each is compared only with those that have answered before it. */
-    private List<Finding> lag() {
-        List<Finding> found = new ArrayList<>();
-        long committed = 0;
-        long most = 0;
-        for (Seen one : survey.seen()) {
-            committed = Math.max(committed, one.status().getRaftIndex());
-            long behind = Math.max(0, committed - one.status().getRaftAppliedIndex());
-            most = Math.max(most, behind);
-            if (behind > LAG_ENTRIES_MAX) {
-                found.add(
-                        Finding.warning("lag", name(one.id()) + " is " + behind + " entries behind",
-                                "If this lasts, check its disk, its processor and its network."));
-            }
-        }
-        return Findings.or(found, Finding.ok("lag", "at most " + most + " entries"));
-    }
-
-    private List<Finding> space() {
-        List<Finding> found = new ArrayList<>();
-        long largest = 0;
-        for (Seen one : survey.seen()) {
-            long bytes = one.status().getDbSize();
-            long quotaBytes = one.status().getDbSizeQuota(); // 0 from etcd before 3.6.
-            largest = Math.max(largest, bytes);
-            if (quotaBytes > 0 && 100.0 * bytes / quotaBytes >= FULL_PERCENT) {
-                found.add(Finding.warning("space", name(one.id()) + " uses " + GoText.size(bytes)
-                        + " of its quota of " + GoText.size(quotaBytes), FREE_SPACE));
-            }
-        }
-        return Findings.or(found,
-                Finding.ok("space", "the largest database has " + GoText.size(largest)));
-    }
-
-    private List<Finding> alarms() {
-        return !survey.refusal().isEmpty()
-                ? List.of()
-                : Findings.or(survey.alarms().stream().map(this::alarm).toList(),
-                        Finding.ok("alarms", "none"));
-    }
-
-    private Finding alarm(AlarmMember alarm) {
-        String fact = alarm.getAlarm() + " on " + name(alarm.getMemberID());
-        return alarm.getAlarm() == AlarmType.NOSPACE
-                ? Finding.problem("alarms", fact + ": the cluster refuses writes",
-                        FREE_SPACE + " Then run jangada alarm disarm.")
-                : Finding.problem("alarms", fact + ": its data differs from the others'",
-                        "Stop that member, and start it with an empty directory. Then run jangada"
-                                + " alarm disarm.");
+    private long behind(Seen member) {
+        long committed = survey.seen().subList(0, survey.seen().indexOf(member) + 1).stream()
+                .mapToLong(one -> one.status().getRaftIndex()).max().orElse(0);
+        return Math.max(0, committed - member.status().getRaftAppliedIndex());
     }
 
     private List<Finding> versions() {
         Map<String, List<String>> versions = namesBy(StatusResponse::getVersion);
-        return List.of(versions.size() == 1
-                ? Finding.ok("versions",
-                        "all have the API of etcd " + versions.keySet().iterator().next())
-                : Finding.warning("versions", "they differ: " + versions,
+        return versions.size() <= 1
+                ? List.of()
+                : List.of(Finding.warning("versions", "they differ: " + versions,
                         "Finish the upgrade, one member at a time."));
     }
 
@@ -174,7 +237,7 @@ public record ClusterChecks(Survey survey) {
         List<Finding> found = new ArrayList<>();
         for (Seen one : survey.seen()) {
             one.ahead().filter(ahead -> ahead.abs().compareTo(CLOCK_DIFFERENCE_MAX) > 0)
-                    .ifPresent(ahead -> found.add(Finding.warning("clock",
+                    .ifPresent(ahead -> found.add(Finding.warning(CLOCK,
                             name(one.id()) + " is " + ahead.abs().toSeconds() + " s "
                                     + (ahead.isNegative() ? "behind" : "ahead of")
                                     + " this machine",
@@ -182,7 +245,7 @@ public record ClusterChecks(Survey survey) {
         }
         return survey.seen().stream().allMatch(one -> one.ahead().isEmpty())
                 ? List.of()
-                : Findings.or(found, Finding.ok("clock", "all agree with this machine"));
+                : Findings.or(found, Finding.ok(CLOCK, "all agree with this machine"));
     }
 
     private Map<String, List<String>> namesBy(Function<StatusResponse, String> property) {
@@ -190,6 +253,55 @@ public record ClusterChecks(Survey survey) {
                 .collect(Collectors.groupingBy(one -> property.apply(one.status()),
                         TreeMap::new,
                         Collectors.mapping(one -> name(one.id()), Collectors.toList())));
+    }
+
+    /** What each check says if it has found nothing. A check that could not look says nothing. */
+    private List<Finding> goodNews() {
+        List<StatusResponse> all = survey.seen().stream().map(Seen::status).toList();
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        StatusResponse newest = all.stream()
+                .max(Comparator.comparingLong(StatusResponse::getRaftTerm)
+                        .thenComparing(status -> status.getLeader() != 0))
+                .orElseThrow();
+        List<Finding> news = new ArrayList<>(List.of(
+                Finding.ok("members",
+                        survey.members().size() + " of " + survey.members().size() + " answer"),
+                Finding.ok("lag",
+                        "at most " + survey.seen().stream().mapToLong(this::behind).max().orElse(0)
+                                + " entries"),
+                Finding.ok("space", "the largest database has "
+                        + GoText.size(
+                                all.stream().mapToLong(StatusResponse::getDbSize).max().orElse(0))),
+                Finding.ok("versions", "all have the API of etcd " + newest.getVersion())));
+        if (newest.getLeader() != 0) {
+            news.add(Finding.ok("quorum",
+                    name(newest.getLeader()) + " leads in term " + newest.getRaftTerm()));
+        }
+        if (survey.refusal().isEmpty()) {
+            news.add(Finding.ok("alarms", "none"));
+        }
+        if (survey.seen().size() == survey.members().size()
+                && survey.seen().stream().allMatch(one -> one.report().isPresent())) {
+            JUDGED_WELL.forEach((check, fact) -> news.add(Finding.ok(check.label(), fact)));
+            reports().stream().flatMap(report -> report.certificates().stream())
+                    .map(Report.Expiry::notAfter)
+                    .min(Comparator.naturalOrder())
+                    .ifPresent(first -> news
+                            .add(Finding.ok("certificates", "the first expires at " + first)));
+        }
+        return news;
+    }
+
+    private List<Finding> unjudged() {
+        List<String> names = survey.seen().stream().filter(one -> one.report().isEmpty())
+                .map(one -> name(one.id())).sorted().toList();
+        return names.isEmpty()
+                ? List.of()
+                : List.of(Finding.ok("scope",
+                        "disks, peers, pauses and certificates of " + String.join(", ", names)
+                                + " are not checked: etcd and earlier releases do not tell them"));
     }
 
     /** The member's name; its ID if it has none yet. */

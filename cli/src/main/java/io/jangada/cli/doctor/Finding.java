@@ -21,6 +21,14 @@ public record Finding(Level level, String check, String fact, String advice) {
         PROBLEM
     }
 
+    /** A finding of a member's own judgement. */
+    static Finding of(io.jangada.server.internal.health.Finding found) {
+        return switch (found.level()) {
+            case WARNING -> warning(found.check(), found.text(), found.advice());
+            case PROBLEM -> problem(found.check(), found.text(), found.advice());
+        };
+    }
+
     static Finding ok(String check, String fact) {
         return new Finding(Level.OK, check, fact, "");
     }

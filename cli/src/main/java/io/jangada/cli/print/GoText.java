@@ -2,6 +2,7 @@
 package io.jangada.cli.print;
 
 import com.google.protobuf.ByteString;
+import io.jangada.server.internal.ByteSizes;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -11,7 +12,6 @@ import java.util.Locale;
 /** Texts in the format of Go's library, which etcdctl's output has. */
 public final class GoText {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 
     private GoText() {}
 
@@ -62,19 +62,7 @@ public final class GoText {
      * @param bytes not negative
      */
     public static String size(long bytes) {
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        int unit = 0;
-        double value = bytes;
-        while (value >= 1000 && unit < SIZES.length - 1) {
-            value /= 1000;
-            unit++;
-        }
-        double rounded = Math.floor(value * 10 + 0.5) / 10;
-        return (rounded < 10
-                ? String.format(Locale.ROOT, "%.1f", rounded)
-                : Long.toString((long) Math.rint(rounded))) + " " + SIZES[unit];
+        return ByteSizes.text(bytes);
     }
 
     /** A duration that is not negative. Below a second, it is in the largest suitable unit; otherwise in hours, minutes and seconds. */

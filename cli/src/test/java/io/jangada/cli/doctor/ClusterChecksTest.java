@@ -30,15 +30,18 @@ class ClusterChecksTest {
 
     private static Survey.Seen seen(StatusResponse.Builder status, Duration ahead) {
         return new Survey.Seen("url" + status.getHeader().getMemberId(), status.build(),
-                Optional.of(ahead));
+                Optional.of(ahead), Optional.empty());
     }
 
     private static List<String> faults(List<Survey.Seen> third, String refusal) {
         List<Survey.Seen> all = new ArrayList<>(
                 List.of(seen(status(1), Duration.ZERO), seen(status(2), Duration.ZERO)));
         all.addAll(third);
-        Survey survey = new Survey(all, third.isEmpty() ? Map.of("url3", "refused") : Map.of(),
-                MEMBERS, refusal, List.of());
+        Survey survey = new Survey(all,
+                third.isEmpty()
+                        ? Map.of("url3", new Survey.Silent("refused", false, Optional.empty()))
+                        : Map.of(),
+                MEMBERS, refusal, "", List.of());
         List<Finding> faults = new ClusterChecks(survey).findings().all().stream()
                 .filter(one -> one.level() != Finding.Level.OK).toList();
         assertThat(faults).noneMatch(one -> one.advice().isEmpty());

@@ -68,6 +68,8 @@ final class Rules {
                 "Observe");
         add(rules, "grpc.health.v1.Health/", Holds.ONCE, Rules::nothing, "Check", "List", "Watch");
         add(rules, "jangada.Traces/", Holds.ONCE, Rules::anyUser, "List");
+        add(rules, "jangada.Health/", Holds.ONCE, Rules::anyUser, "Findings");
+        add(rules, "jangada.Health/", Holds.ONCE, Rules::nothing, "Levels");
         // Reflection reveals only the published interface.
         add(rules, "grpc.reflection.v1.ServerReflection/", Holds.ONCE, Rules::nothing,
                 "ServerReflectionInfo");

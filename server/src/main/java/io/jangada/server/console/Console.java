@@ -20,6 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ public final class Console {
 
     /** The starting thread writes it once; the Netty loops read it. */
     private volatile @Nullable Traces traces;
+
+    /** The starting thread writes it once; any thread reads it. */
+    private volatile Supplier<JsonObject> health = JsonObject::new;
 
     /** Receives an answer. One of its methods is called, once, by any thread. */
     public interface Answer {
@@ -68,7 +72,7 @@ public final class Console {
      * @return answers all questions of other members
      */
     public Answerer attach(LocalMember member, Network network, Answerer others) {
-        MemberFigures own = new MemberFigures(member, metrics, network);
+        MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get());
         figures = own;
         member.node().addObserver(events);
         return ClusterFigures.answerer(own, others);
@@ -85,6 +89,11 @@ public final class Console {
                     new Recent(() -> cluster.whole().thenApply(JsonObject::toString),
                             own.member()::nanos));
         }
+    }
+
+    /** Adds the fields of {@code judgement} to this member's figures. It must not block. Must be called once. */
+    public void showHealth(Supplier<JsonObject> judgement) {
+        health = judgement;
     }
 
     /** Makes the console show the timelines in {@code kept}. Must be called once. */

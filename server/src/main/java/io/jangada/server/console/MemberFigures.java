@@ -11,6 +11,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Collects the state of one member as JSON. The page computes rates and quantiles from two answers, so the member stores nothing for it.
@@ -19,8 +20,10 @@ import java.util.concurrent.CompletableFuture;
  * @param member the member
  * @param metrics the member's metrics
  * @param network the connections to the other members
+ * @param health the member's judgement of itself, and its certificates
  */
-record MemberFigures(LocalMember member, ServerMetrics metrics, Network network) {
+record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
+        Supplier<JsonObject> health) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -48,6 +51,7 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network)
         Runtime java = Runtime.getRuntime();
         row.addProperty("heapBytes", java.totalMemory() - java.freeMemory());
         row.addProperty("heapBytesMax", java.maxMemory());
+        health.get().asMap().forEach(row::add);
         row.add("times", Times.of(metrics));
         return row;
     }

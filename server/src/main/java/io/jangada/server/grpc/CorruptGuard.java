@@ -10,6 +10,7 @@ import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.health.ReportService;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class CorruptGuard implements ServerInterceptor {
     private static final Set<String> SERVED = Set.of(MaintenanceGrpc.SERVICE_NAME,
-            ClusterGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME);
+            ClusterGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME, ReportService.NAME);
 
     private final Set<EndableCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
     /** Written by the apply loop, when alarms change; read by the Netty loops. */

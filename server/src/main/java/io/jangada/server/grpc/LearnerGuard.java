@@ -10,17 +10,19 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.health.ReportService;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Refuses calls on a learner, as etcd does, so that clients take another member. Only the status, snapshots and serializable ranges are
+ * Refuses calls on a learner, as etcd does, so that clients take another member. Only the status, its findings, snapshots and serializable ranges are
  * served; gRPC's health check is refused, too. Thread-safe.
  */
 public final class LearnerGuard implements ServerInterceptor {
     private static final Set<String> SERVED = Set.of(
             MaintenanceGrpc.getStatusMethod().getFullMethodName(),
-            MaintenanceGrpc.getSnapshotMethod().getFullMethodName());
+            MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
+            ReportService.FINDINGS.getFullMethodName(), ReportService.LEVELS.getFullMethodName());
     private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
 
     private final BooleanSupplier isLearner;

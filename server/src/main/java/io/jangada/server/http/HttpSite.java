@@ -5,6 +5,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Versions;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
+import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.member.LocalMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that a member serves over HTTP: health, version, metrics, and the JSON API. Thread-safe. */
 public final class HttpSite implements AutoCloseable {
@@ -24,6 +27,8 @@ public final class HttpSite implements AutoCloseable {
     private final LocalChannel services;
     private final HttpPipeline clients;
     private final HttpPipeline metricsOnly;
+    /** The starting thread writes it once; the Netty loops read it. */
+    private volatile @Nullable Supplier<CompletableFuture<String>> findings;
 
     /**
      * The site of one member.
@@ -61,6 +66,7 @@ public final class HttpSite implements AutoCloseable {
         this.metricsOnly = new HttpPipeline(access, HttpRoutes.of(probes), FRAME_BYTES,
                 stallTimeout);
         Map<String, HttpEndpoint> all = new TreeMap<>(probes);
+        all.put(ReportService.PATH, this::findings);
         all.put("/version", HttpSite::version);
         all.put("/debug/vars", new VarsEndpoint(member));
         HttpRoutes routes = config.http().gateway()
@@ -81,6 +87,26 @@ public final class HttpSite implements AutoCloseable {
         probes.putAll(ChecksEndpoint.at("/livez", member, List.of(MemberCheck.SERIALIZABLE_READ)));
         probes.putAll(ChecksEndpoint.at("/readyz", member, List.of(MemberCheck.values())));
         return probes;
+    }
+
+    /** Answers {@code /health/findings} with the JSON from {@code source}, from now on. */
+    public void showFindings(Supplier<CompletableFuture<String>> source) {
+        findings = source;
+    }
+
+    private void findings(HttpExchange exchange) {
+        if (!exchange.isGet()) {
+            return;
+        }
+        Supplier<CompletableFuture<String>> source = findings;
+        if (source == null) {
+            exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
+                    "the member is starting\n");
+        } else {
+            var unusedEnd = source.get()
+                    .thenAccept(
+                            json -> exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, json));
+        }
     }
 
     private static void version(HttpExchange exchange) {

@@ -28,9 +28,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The metrics of one member. Values that the member has anyway are read when the metrics are; the others are counted. Thread-safe. */
 public final class ServerMetrics {
@@ -192,6 +194,15 @@ public final class ServerMetrics {
                 () -> hub.figures().eventsTold());
         gauge("etcd_debugging_mvcc_pending_events_total",
                 "Events that wait to be sent to watchers.", () -> hub.figures().eventsPending());
+    }
+
+    /** Adds a gauge with the level of each check of the member's health, by the check's name. Call it once. */
+    public void attachHealth(Supplier<Map<String, Integer>> levels) {
+        GaugeWithCallback.builder().name("jangada_server_health")
+                .help("The member's judgement of itself: 0 if all is well, 1 for a warning, 2 for a problem.")
+                .labelNames("check")
+                .callback(gauge -> levels.get().forEach((check, level) -> gauge.call(level, check)))
+                .register(registry);
     }
 
     private void raft(LocalMember member) {

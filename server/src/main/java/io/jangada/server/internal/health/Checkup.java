@@ -1,0 +1,129 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.health;
+
+import io.jangada.network.tls.TlsContexts;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.server.member.LocalMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Judges a member once a second, and whenever a caller asks. A background thread reads the store and the files, one reading at a time. If
+ * that hangs or fails, the judgement goes on with the last reading. Thread-safe: the server loop does the work, and publishes the report.
+ */
+public final class Checkup {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Checkup.class);
+    private static final int TICKS_PER_REPORT = 10;
+    /** How long a report waits for the reading. */
+    static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private final EventLoop loop;
+    private final Executor background;
+    private final Supplier<Stored> reading;
+    private final Function<Stored, Facts> observing;
+    private Stored stored = Stored.UNKNOWN;
+    private boolean isReading;
+    /** The report that callers wait for. */
+    private @Nullable CompletableFuture<Report> coming;
+    /** Written by the server loop, read by any thread. */
+    private volatile Report latest;
+
+    /**
+     * @param reading may block
+     * @param observing runs on {@code loop}
+     */
+    Checkup(EventLoop loop, Executor background, Supplier<Stored> reading,
+            Function<Stored, Facts> observing,
+            Report first) {
+        this.loop = loop;
+        this.background = background;
+        this.reading = reading;
+        this.observing = observing;
+        latest = first;
+    }
+
+    /**
+     * Begins to judge {@code member}. It ends with the member's loop.
+     *
+     * @param tls the member's TLS files for {@code clients} and {@code peers}, as far as it has them
+     * @param background may block
+     */
+    public static Checkup start(LocalMember member, RaftHost host, Map<String, TlsContexts> tls,
+            Executor background) {
+        Observation observation = new Observation(member, host);
+        Checkup checkup = new Checkup(member.loop(), background, () -> Stored.read(member, tls),
+                observation::facts, new Report(member.memberId(), List.of(), List.of()));
+        member.loop().execute(() -> checkup.tick(0, observation::tick));
+        return checkup;
+    }
+
+    void tick(int ticks, Runnable each) {
+        loop.schedule(() -> tick((ticks + 1) % TICKS_PER_REPORT, each), History.TICK.toNanos());
+        each.run();
+        if (ticks == 0) {
+            var unusedEnd = next();
+        }
+    }
+
+    /** The report of the last second. */
+    public Report latest() {
+        return latest;
+    }
+
+    /** A new report, within {@link #PATIENCE}. The server loop completes it. */
+    public CompletableFuture<Report> fresh() {
+        return CompletableFuture.completedFuture(this).thenComposeAsync(Checkup::next, loop);
+    }
+
+    private CompletableFuture<Report> next() {
+        if (coming != null) {
+            return coming;
+        }
+        CompletableFuture<Report> next = new CompletableFuture<>();
+        coming = next;
+        if (isReading || !beginReading(next)) {
+            judge(next);
+        } else {
+            loop.schedule(() -> judge(next), PATIENCE.toNanos());
+        }
+        return next;
+    }
+
+    private boolean beginReading(CompletableFuture<Report> next) {
+        try {
+            var unusedEnd = CompletableFuture.supplyAsync(reading, background)
+                    .whenCompleteAsync((read, failure) -> {
+                        isReading = false;
+                        if (failure == null) {
+                            stored = read;
+                        } else { // The member stops, or its state is damaged and it starts again.
+                            LOGGER.debug("store and files not read for the judgement of health",
+                                    failure);
+                        }
+                        judge(next);
+                    }, loop);
+            isReading = true;
+        } catch (RejectedExecutionException stopping) {
+            return false;
+        }
+        return true;
+    }
+
+    private void judge(CompletableFuture<Report> next) {
+        if (!next.isDone()) {
+            coming = null;
+            latest = observing.apply(stored).judge();
+            next.complete(latest);
+        }
+    }
+}

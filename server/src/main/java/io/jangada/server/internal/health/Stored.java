@@ -1,0 +1,93 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.health;
+
+import io.jangada.mvcc.ReadView;
+import io.jangada.network.tls.TlsContexts;
+import io.jangada.server.apply.Members;
+import io.jangada.server.member.LocalMember;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The facts that come from the store and from files. Reading them may block, so a background thread does it. Immutable.
+ *
+ * @param isLearner whether the member was added as a learner
+ * @param setAside the files and directories that the member has set aside
+ */
+record Stored(StoreFacts store, boolean isLearner, List<DiskFacts.Room> rooms, List<Path> setAside,
+        List<TlsFacts> tls) {
+
+    /** Before the first reading. */
+    static final Stored UNKNOWN = new Stored(new StoreFacts(0, 0, List.of(), Map.of()), false,
+            List.of(),
+            List.of(), List.of());
+    private static final Logger LOGGER = LoggerFactory.getLogger(Stored.class);
+
+    /**
+     * Reads the facts, and writes nothing. Blocks.
+     *
+     * @param sides the member's TLS files, by the name of their side
+     */
+    static Stored read(LocalMember member, Map<String, TlsContexts> sides) {
+        List<TlsFacts> tls = new ArrayList<>();
+        new TreeMap<>(sides).forEach((side, contexts) -> {
+            String refusal = contexts.reload().orElse("");
+            tls.add(new TlsFacts(side, contexts.certificates(), refusal));
+        });
+        List<Path> directories = List.of(member.config().dataDir().resolve("member"),
+                member.config().walDir());
+        return new Stored(store(member), member.isLearner(), rooms(directories),
+                directories.stream().flatMap(one -> setAside(one).stream()).toList(), tls);
+    }
+
+    private static StoreFacts store(LocalMember member) {
+        long quotaBytes = member.config().quotaBackendBytes();
+        if (StoreFacts.isNearQuota(member.store().dbSizeBytes(), quotaBytes)) {
+            member.store().measure(); // The known size may be from before a compaction.
+        }
+        try (ReadView view = member.store().view()) {
+            Map<Long, String> names = new HashMap<>();
+            Members.all(view)
+                    .forEach(one -> names.put(one.getID(), one.getMemberAttributes().getName()));
+            return new StoreFacts(member.store().dbSizeBytes(), quotaBytes, Members.alarms(view),
+                    names);
+        }
+    }
+
+    /* Directories on file systems of one size count as one. Files.getFileStore could tell, but it reads the table of mounts each time. */
+    private static List<DiskFacts.Room> rooms(List<Path> directories) {
+        Map<Long, DiskFacts.Room> bySize = new LinkedHashMap<>();
+        for (Path directory : directories) {
+            File file = directory.toFile();
+            DiskFacts.Room room = new DiskFacts.Room(directory, file.getUsableSpace(),
+                    file.getTotalSpace());
+            bySize.merge(room.totalBytes(), room,
+                    (first, next) -> !first.isLow() && next.isLow() ? next : first);
+        }
+        return List.copyOf(bySize.values());
+    }
+
+    private static List<Path> setAside(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files
+                    .filter(file -> file.toString().endsWith(".corrupt")
+                            || file.toString().endsWith(".damaged"))
+                    .sorted().toList();
+        } catch (IOException | UncheckedIOException unreadable) {
+            LOGGER.debug("directory not listed directory={}", directory, unreadable);
+            return List.of();
+        }
+    }
+}
