@@ -19,10 +19,37 @@
       <artifactId>jangada-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Makes Maven build the program first, whose demo the tests start. They use none of its classes. -->
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-cli</artifactId>
+      <type>pom</type>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <jangada.dist>${root.dir}/cli/${target.dir}/dist</jangada.dist>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

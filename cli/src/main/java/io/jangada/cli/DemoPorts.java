@@ -46,6 +46,21 @@ final class DemoPorts {
         return addresses;
     }
 
+    /** A free port for each member, which is none of the members' own ports. */
+    static List<Integer> oneMoreForEach(List<DemoMember.Address> members) throws IOException {
+        var found = new ArrayList<Integer>();
+        try (var ports = new FreePorts()) {
+            while (found.size() < members.size()) {
+                int port = ports.any();
+                if (members.stream()
+                        .noneMatch(one -> one.clientPort() == port || one.peerPort() == port)) {
+                    found.add(port);
+                }
+            }
+        }
+        return found;
+    }
+
     private static List<DemoMember.Address> free() throws IOException {
         var addresses = new ArrayList<DemoMember.Address>();
         try (var ports = new FreePorts()) {

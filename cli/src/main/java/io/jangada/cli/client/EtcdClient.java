@@ -25,7 +25,6 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
-import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
@@ -244,7 +243,7 @@ public final class EtcdClient implements AutoCloseable {
     private synchronized Optional<Channel> another() {
         var order = new ArrayList<>(channels.keySet());
         Collections.rotate(order, -1 - order.indexOf(serving));
-        channels.values().forEach(ManagedChannel::resetConnectBackoff);
+        connectAgain();
         tokens.clear(); // A restarted member has forgotten its tokens.
         try {
             return order.stream().filter(this::answers).findFirst().map(endpoint -> {
@@ -256,15 +255,9 @@ public final class EtcdClient implements AutoCloseable {
         }
     }
 
-    /** The member's status; empty if it does not answer in time. */
-    public Optional<StatusResponse> status(String endpoint) {
-        try {
-            return Optional.of(MaintenanceGrpc.newBlockingStub(plain(endpoint))
-                    .withDeadlineAfter(connecting.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
-                    .status(StatusRequest.getDefaultInstance()));
-        } catch (StatusRuntimeException ignored) {
-            return Optional.empty();
-        }
+    /** Ends the pauses of the connections that have failed. gRPC lets these pauses grow to two minutes. */
+    public void connectAgain() {
+        channels.values().forEach(ManagedChannel::resetConnectBackoff);
     }
 
     /** The endpoints without a connection, each with the reason. */

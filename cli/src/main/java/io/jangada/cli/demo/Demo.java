@@ -1,0 +1,143 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.demo;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.cli.client.EtcdClient;
+import io.jangada.cli.demo.StatusTable.Row;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Help.Ansi;
+
+/**
+ * Runs members on this machine, each in its own process, serves their console, and shows their status until Ctrl-C. The main thread starts
+ * and watches the members; the JVM's shutdown hook stops them.
+ */
+public final class Demo {
+    private static final long START_MILLIS_MAX = 60_000;
+    private static final long LOOK_INTERVAL_MILLIS = 500;
+    private static final long STATUS_TIMEOUT_MILLIS = 400;
+
+    private final Path folder;
+    private final List<MemberSetup> setups;
+    private final Members members = new Members(new PeerRelay());
+
+    /** A demo whose members keep their data and logs in {@code folder}. */
+    public Demo(Path folder, List<MemberSetup> setups) {
+        this.folder = folder;
+        this.setups = List.copyOf(setups);
+    }
+
+    /**
+     * Runs the demo. Returns if all members have stopped by themselves, or if the process is ending.
+     *
+     * @throws IllegalStateException if the cluster does not start
+     */
+    public void run() throws IOException, InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "demo-stop"));
+        System.out
+                .println("Starting three members; data and logs are in " + folder.toAbsolutePath());
+        for (MemberSetup setup : setups) {
+            members.add(setup);
+        }
+        List<String> endpoints = setups.stream().map(MemberSetup::clientEndpoint).toList();
+        try (var client = new EtcdClient(endpoints, STATUS_TIMEOUT_MILLIS)) {
+            awaitServing(client);
+            var controls = new Controls(members, Trickle.start(members, endpoints));
+            explain(endpoints, new DemoConsole(members, controls).open());
+            watch(client);
+        }
+    }
+
+    private void awaitServing(EtcdClient client) throws IOException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS_MAX);
+        while (!look(client).stream().allMatch(Row::serves)) {
+            for (Member member : members.all()) {
+                if (member.state() == State.STOPPED) {
+                    throw new IllegalStateException(
+                            member.name() + " stopped: " + member.lastLogLine());
+                }
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new IllegalStateException(
+                        "the members do not serve after " + START_MILLIS_MAX / 1000
+                                + " s; their logs are in " + folder.toAbsolutePath());
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+    }
+
+    /** Asks each member for its status. */
+    private List<Row> look(EtcdClient client) {
+        client.connectAgain();
+        return members.all().stream().map(member -> ask(client, member)).toList();
+    }
+
+    private Row ask(EtcdClient client, Member member) {
+        if (!member.state().isAlive() || member.state() == State.FROZEN) {
+            return new Row(member, Optional.empty(), false);
+        }
+        try {
+            StatusResponse status = client.maintenance(member.setup().clientEndpoint())
+                    .status(StatusRequest.getDefaultInstance());
+            members.answered(member);
+            return new Row(member, Optional.of(status), false);
+        } catch (StatusRuntimeException failed) {
+            // etcd's code for "user name is empty".
+            boolean needsUser = failed.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
+            if (needsUser) {
+                members.answered(member);
+            }
+            return new Row(member, Optional.empty(), needsUser);
+        }
+    }
+
+    private static void explain(List<String> endpoints, String console) {
+        String all = String.join(",", endpoints);
+        System.out.println(Ansi.AUTO.string("""
+
+                The cluster serves at @|bold %s|@. Watch it in a browser:
+
+                  @|bold %s|@
+
+                There you can send a put, and kill, freeze, cut off and restart a member.
+
+                Try, in another terminal:
+
+                  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello
+                  curl http://%s/health
+                  ./jangada get --endpoints=%s greeting      (and: put KEY VALUE)
+
+                Ctrl-C stops all three; the next demo goes on with the same data.
+                """.formatted(all, console, all, endpoints.getFirst(), all)));
+    }
+
+    /* While the page has killed a member, the demo goes on: the page may restart it. */
+    private void watch(EtcdClient client) throws InterruptedException {
+        var table = new StatusTable();
+        while (!members.all().stream().allMatch(member -> member.state() == State.STOPPED)) {
+            List<Row> rows = look(client);
+            if (members.isStopping()) {
+                return; // The members are stopping: their status would confuse.
+            }
+            table.show(rows);
+            TimeUnit.MILLISECONDS.sleep(LOOK_INTERVAL_MILLIS);
+        }
+        if (!members.isStopping()) {
+            System.out.println("All members have stopped.");
+        }
+    }
+
+    private void stop() {
+        try {
+            members.stop();
+        } catch (InterruptedException ignored) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

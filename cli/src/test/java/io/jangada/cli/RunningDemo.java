@@ -1,0 +1,161 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The process of {@code jangada demo}, and requests to its console. For the test's thread. */
+final class RunningDemo implements AutoCloseable {
+    private static final Pattern READY = Pattern
+            .compile("serves at (\\S+)\\. .*?(http://\\S+/console)\\s", Pattern.DOTALL);
+    private static final int PATIENCE_SECONDS = 90;
+
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+            .build();
+    private final Process process;
+    private final Path output;
+
+    private RunningDemo(Process process, Path output) {
+        this.process = process;
+        this.output = output;
+    }
+
+    /** Starts the demo of {@code program} with its data in {@code folder/demo}, and waits until it serves. */
+    static RunningDemo start(String program, Path folder) throws Exception {
+        Path output = Files.createTempFile(folder, "demo", ".out");
+        // In a background build, SIGINT is ignored, and child processes inherit that. env restores the default.
+        var demo = new RunningDemo(new ProcessBuilder("env", "--default-signal=INT", program,
+                "demo", "--data-dir", folder.resolve("demo").toString()).redirectErrorStream(true)
+                .redirectOutput(output.toFile()).start(), output);
+        try {
+            await("the demo serves", () -> !demo.isAlive() || READY.matcher(demo.output()).find());
+            assertThat(demo.output()).containsPattern(READY);
+            return demo;
+        } catch (Exception | AssertionError failed) {
+            demo.close();
+            throw failed;
+        }
+    }
+
+    /** Asks {@code condition} again and again until it holds. */
+    static void await(String what, Callable<Boolean> condition) {
+        Cluster.await(what, PATIENCE_SECONDS, () -> {
+            try {
+                return condition.call();
+            } catch (Exception failed) {
+                throw new AssertionError(what, failed);
+            }
+        });
+    }
+
+    String output() throws IOException {
+        return Files.readString(output);
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** The members' client endpoints that the demo has printed: those of m1, m2 and m3. */
+    List<String> endpoints() throws IOException {
+        return List.of(printed(1).split(","));
+    }
+
+    /** The URL that the demo has printed. */
+    URI page() throws IOException {
+        return URI.create(printed(2));
+    }
+
+    private String printed(int group) throws IOException {
+        Matcher found = READY.matcher(output());
+        assertThat(found.find()).isTrue();
+        return found.group(group);
+    }
+
+    List<ProcessHandle> memberProcesses() {
+        return process.children().toList();
+    }
+
+    /** A request for {@code target}, which is a path of the demo's console or a whole URL. */
+    HttpRequest.Builder request(String target) throws IOException {
+        return HttpRequest.newBuilder(page().resolve(target));
+    }
+
+    HttpClient http() {
+        return http;
+    }
+
+    HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+        return http.send(request.build(), BodyHandlers.ofString());
+    }
+
+    HttpResponse<String> get(String target) throws Exception {
+        return send(request(target));
+    }
+
+    HttpResponse<String> post(String target, String body) throws Exception {
+        return send(request(target).POST(BodyPublishers.ofString(body)));
+    }
+
+    /** The body of {@code answer}, which must be a success. */
+    static JsonObject json(HttpResponse<String> answer) {
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return JsonParser.parseString(answer.body()).getAsJsonObject();
+    }
+
+    /** Presses a button. */
+    void act(String member, String action) throws Exception {
+        json(post("/demo/members/" + member + "/" + action, ""));
+    }
+
+    /** The states of m1, m2 and m3. */
+    List<String> states() throws Exception {
+        return json(get("/demo")).getAsJsonArray("members").asList().stream()
+                .map(JsonElement::getAsJsonObject).map(member -> member.get("state").getAsString())
+                .toList();
+    }
+
+    /** Sends {@code signal} to the demo, and checks that it ends together with its members. */
+    void stopsWith(String signal) throws InterruptedException {
+        List<ProcessHandle> members = memberProcesses();
+        try {
+            assertThat(members).hasSize(3);
+            assertThat(Program.run(Map.of(),
+                    List.of("kill", "-" + signal, Long.toString(process.pid()))).exitCode())
+                    .isZero();
+            assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("the demo ends")
+                    .isTrue();
+            assertThat(members).as("the demo's members").noneMatch(ProcessHandle::isAlive);
+        } finally {
+            members.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** Kills the demo and its members. */
+    @Override
+    public void close() {
+        List<ProcessHandle> members = memberProcesses();
+        members.forEach(ProcessHandle::destroyForcibly);
+        members.forEach(member -> member.onExit().join());
+        process.destroyForcibly().onExit().join();
+        http.shutdownNow();
+    }
+}
