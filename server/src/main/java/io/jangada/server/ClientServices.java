@@ -13,6 +13,7 @@ import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.CertificateUser;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.Tokens;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.concurrency.LockService;
@@ -106,7 +107,7 @@ final class ClientServices implements AutoCloseable {
         access = new AccessGuard(auth, member.store(), parts.tokens(),
                 member::readIndex,
                 config.tls().users() == TlsConfig.CertificateUse.USER
-                        ? CertificateUser::of
+                        ? call -> CertificateUser.of(call).or(ConsoleCertificate::current)
                         : call -> Optional.empty());
         KvService kv = new KvService(member, quota, ranges, access, clientLoops);
         EventLoop watches = new RequestLoop(watchLoop);

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.Rules.Rule;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +87,7 @@ public final class AccessGuard implements ServerInterceptor {
      * users, {@link Caller#ANONYMOUS} calls. Any thread; must not block.
      */
     public void identify(Metadata headers, Consumer<Caller> known, Consumer<EtcdError> refused) {
-        identify(Credential.of(headers, Optional.empty()), true, known, refused);
+        identify(Credential.of(headers, ConsoleCertificate.current()), true, known, refused);
     }
 
     private void identify(Credential credential, boolean mayWait, Consumer<Caller> known,

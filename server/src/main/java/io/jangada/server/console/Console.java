@@ -121,9 +121,17 @@ public final class Console {
                 case "member" -> send(open.member.get(), answer);
                 case "cluster" -> send(open.cluster.get(), answer);
                 case "requests" -> requests(open.access, caller, answer);
+                case "user" -> answer.json(user(caller));
                 default -> answer.failed(NOT_FOUND);
             }
         }, refusal -> answer.failed(refusal.status()));
+    }
+
+    /* A page cannot read the name in the browser's certificate. Without users, the name is empty. */
+    private static String user(Caller caller) {
+        JsonObject user = new JsonObject();
+        user.addProperty("name", caller.user());
+        return user.toString();
     }
 
     /* Timelines contain keys. So only root sees all of them; other users see those of their own requests. */

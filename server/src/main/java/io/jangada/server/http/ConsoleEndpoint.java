@@ -1,29 +1,36 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /console}: the page, and below {@code /console/api/} what it asks of the member. Nothing here changes anything, and no page of another
- * site may read it, whatever {@code --cors} says. Thread-safe.
+ * {@code /console}: the page, below {@code /console/api/} what it asks of the member, and below {@code /console/v3/} its way to the JSON
+ * API. No page of another site may use any of it, whatever {@code --cors} says. So a client's certificate may name the user here.
+ * Thread-safe.
  *
  * @param console answers the page
  * @param files the page
+ * @param gateway null if the member does not serve the JSON API
  * @param others serves the other paths
  */
-record ConsoleEndpoint(Console console, ConsoleFiles files, HttpEndpoint others)
+record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
+        @Nullable Gateway gateway, HttpEndpoint others)
         implements
             HttpEndpoint {
 
     private static final String PATH = "/console";
     private static final String API = "api/";
-    private static final Set<String> OWN_SITE = Set.of("", "same-origin", "none");
+    private static final String V3 = "v3/";
+    private static final Set<String> OWN_SITE = Set.of("", ConsoleUsers.OWN_PAGE, "none");
     /** No script or style but our files, and none that is made from text. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none';"
@@ -37,10 +44,14 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, HttpEndpoint others)
             return;
         }
         protect(exchange.addedHeaders());
+        String name = path.substring(Math.min(path.length(), PATH.length() + 1));
+        if (name.startsWith(V3)) {
+            call(exchange, name.substring(V3.length()));
+            return;
+        }
         if (!exchange.isGet()) {
             return;
         }
-        String name = path.substring(Math.min(path.length(), PATH.length() + 1));
         if (name.startsWith(API)) {
             ask(exchange, name.substring(API.length()));
         } else {
@@ -61,13 +72,41 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, HttpEndpoint others)
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
     }
 
-    private void ask(HttpExchange exchange, String question) {
-        if (!OWN_SITE.contains(exchange.headers().get("Sec-Fetch-Site", ""))) {
-            exchange.send(HttpResponseStatus.FORBIDDEN, HttpExchange.TEXT,
-                    "for the console's own page\n");
-            return;
+    /** Whether no browser attributes the request to another site. If one does, answers with {@code 403}. */
+    private static boolean isOwn(HttpExchange exchange) {
+        if (OWN_SITE.contains(exchange.headers().get(ConsoleUsers.SITE, ""))) {
+            return true;
         }
-        console.answer(question, GatewayMetadata.of(exchange.headers()), new Console.Answer() {
+        exchange.send(HttpResponseStatus.FORBIDDEN, HttpExchange.TEXT,
+                "for the console's own page\n");
+        return false;
+    }
+
+    private void call(HttpExchange exchange, String method) {
+        GatewayRoute route = Gateway.route("/" + V3 + method);
+        if (gateway == null || route == null) {
+            HttpRoutes.notFound(exchange);
+        } else if (isOwn(exchange)) {
+            HttpHeaders headers = exchange.headers();
+            gateway.post(exchange, route, users.of(exchange, method)
+                    .map(user -> GatewayMetadata.ofCertificate(headers, user))
+                    .orElseGet(() -> GatewayMetadata.of(headers)));
+        }
+    }
+
+    private void ask(HttpExchange exchange, String question) {
+        if (isOwn(exchange)) {
+            HttpHeaders headers = exchange.headers();
+            users.of(exchange).ifPresentOrElse(
+                    user -> ConsoleCertificate.run(user,
+                            () -> answer(exchange, question,
+                                    GatewayMetadata.ofCertificate(headers, user))),
+                    () -> answer(exchange, question, GatewayMetadata.of(headers)));
+        }
+    }
+
+    private void answer(HttpExchange exchange, String question, Metadata metadata) {
+        console.answer(question, metadata, new Console.Answer() {
             @Override
             public void json(String text) {
                 exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, text);

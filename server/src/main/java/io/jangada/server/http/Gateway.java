@@ -56,8 +56,15 @@ final class Gateway implements HttpEndpoint {
             refuse(exchange, Status.NOT_FOUND, "Not Found");
         } else if (isWebSocket) {
             whenOpen(exchange, () -> upgrade(exchange, route));
-        } else if (exchange.method().equals(HttpMethod.POST)) {
-            whenOpen(exchange, () -> call(exchange, route));
+        } else {
+            post(exchange, route, GatewayMetadata.of(exchange.headers()));
+        }
+    }
+
+    /** Calls the method of {@code route} with {@code metadata}, if {@code exchange} is a POST. */
+    void post(HttpExchange exchange, GatewayRoute route, Metadata metadata) {
+        if (exchange.method().equals(HttpMethod.POST)) {
+            whenOpen(exchange, () -> call(exchange, route, metadata));
         } else {
             refuse(exchange, Status.UNIMPLEMENTED, "Method Not Allowed");
         }
@@ -79,7 +86,7 @@ final class Gateway implements HttpEndpoint {
                 GatewayError.json(status));
     }
 
-    private void call(HttpExchange exchange, GatewayRoute route) {
+    private void call(HttpExchange exchange, GatewayRoute route, Metadata metadata) {
         String timeout = exchange.headers().get(TIMEOUT, "");
         OptionalLong nanos = GatewayMetadata.timeoutNanos(timeout);
         if (nanos.isEmpty() && !timeout.isEmpty()) {
@@ -90,8 +97,7 @@ final class Gateway implements HttpEndpoint {
         CallOptions options = wait == 0
                 ? CallOptions.DEFAULT
                 : CallOptions.DEFAULT.withDeadlineAfter(wait, TimeUnit.NANOSECONDS);
-        GatewayCall call = start(exchange, options, route, GatewayMetadata.of(exchange.headers()),
-                new LinesSink(exchange));
+        GatewayCall call = start(exchange, options, route, metadata, new LinesSink(exchange));
         exchange.onGone(call::cancel);
         exchange.onWritable(call::resume);
         call.send(exchange.body());

@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.grpc.Metadata;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
@@ -42,6 +43,14 @@ final class GatewayMetadata {
                 put(metadata, name.substring(PREFIX.length()), header.getValue());
             }
         }
+        return metadata;
+    }
+
+    /** The metadata for a call of the console's page, whose certificate names {@code user}. It lacks the mark that voids a certificate. */
+    static Metadata ofCertificate(HttpHeaders headers, String user) {
+        Metadata metadata = of(headers);
+        metadata.discardAll(ACCEPT);
+        ConsoleCertificate.tell(metadata, user);
         return metadata;
     }
 

@@ -69,11 +69,14 @@ public final class HttpSite implements AutoCloseable {
         all.put(ReportService.PATH, this::findings);
         all.put("/version", HttpSite::version);
         all.put("/debug/vars", new VarsEndpoint(member));
-        HttpRoutes routes = config.http().gateway()
-                ? new HttpRoutes(all, V3, new Gateway(this.services, access, bodyBytesMax))
-                : HttpRoutes.of(all);
+        Gateway gateway = config.http().gateway()
+                ? new Gateway(this.services, access, bodyBytesMax)
+                : null;
+        HttpRoutes routes = gateway == null ? HttpRoutes.of(all) : new HttpRoutes(all, V3, gateway);
+        ConsoleUsers users = new ConsoleUsers(config.tls().users(), config.http().console());
         HttpEndpoint site = console.<HttpEndpoint>map(
-                one -> new ConsoleEndpoint(one, new ConsoleFiles(), routes)).orElse(routes);
+                one -> new ConsoleEndpoint(one, new ConsoleFiles(), users, gateway, routes))
+                .orElse(routes);
         this.clients = new HttpPipeline(access, site, bodyBytesMax, stallTimeout);
     }
 

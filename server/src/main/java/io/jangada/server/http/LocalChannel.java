@@ -2,7 +2,6 @@
 package io.jangada.server.http;
 
 import io.grpc.Channel;
-
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerStreamTracer;
@@ -11,6 +10,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.ClientAddress;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.grpc.ResponseBudget;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class LocalChannel implements AutoCloseable {
                 server = InProcessServerBuilder.forAddress(address).directExecutor()
                         .fallbackHandlerRegistry(services).addStreamTracerFactory(tracers)
                         .intercept(LongAnswers.withoutPort()).intercept(ClientAddress.told())
-                        .build().start();
+                        .intercept(ConsoleCertificate.told()).build().start();
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible); // The address is new, so nothing else can use it.
             }

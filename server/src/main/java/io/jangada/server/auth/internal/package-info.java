@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Parts of authentication that the server's packages share. This is no API, and may change in any release. */
+@NullMarked
+package io.jangada.server.auth.internal;
+
+import org.jspecify.annotations.NullMarked;

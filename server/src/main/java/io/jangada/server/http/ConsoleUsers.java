@@ -1,0 +1,54 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.http;
+
+import io.jangada.network.tls.CertificateNames;
+import io.jangada.server.config.ConsoleMode;
+import io.jangada.server.config.TlsConfig.CertificateUse;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/**
+ * Decides when a client's certificate names the user of the console. Under {@code /v3} it never does (etcd: AuthInfoFromTLS).
+ *
+ * <p>A browser shows its certificate for every page that calls the member, and a proxy shows its own for all of its clients. So the name
+ * counts only if the browser states that the member's own page sent the request, and if no proxy has marked it. Immutable.
+ */
+record ConsoleUsers(CertificateUse use, ConsoleMode mode) {
+    /** Browsers send it over TLS, and no script can set it (W3C: Fetch Metadata Request Headers). */
+    static final String SITE = "Sec-Fetch-Site";
+    static final String OWN_PAGE = "same-origin";
+
+    private static final List<String> PROXY_HEADERS = List.of("Forwarded", "Via", "X-Forwarded-For",
+            "X-Forwarded-Proto", "X-Real-IP");
+    /** The methods that the page calls if it only reads. */
+    private static final Set<String> READS = Set.of("kv/range", "watch", "lease/leases",
+            "lease/timetolive", "auth/status", "auth/user/list", "auth/user/get", "auth/role/list",
+            "auth/role/get", "cluster/member/list", "maintenance/status");
+
+    /** The user for a call of {@code method}. Unless the console may edit, a certificate only reads. */
+    Optional<String> of(HttpExchange exchange, String method) {
+        return mode == ConsoleMode.ON || READS.contains(method) ? of(exchange) : Optional.empty();
+    }
+
+    /** The user that the certificate names; empty if there is none, or if it does not count. */
+    Optional<String> of(HttpExchange exchange) {
+        HttpHeaders headers = exchange.headers();
+        SslHandler tls = exchange.context().pipeline().get(SslHandler.class);
+        if (use != CertificateUse.USER || tls == null || !OWN_PAGE.equals(headers.get(SITE))
+                || PROXY_HEADERS.stream().anyMatch(headers::contains)) {
+            return Optional.empty();
+        }
+        try {
+            return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate own
+                    ? CertificateNames.commonName(own).filter(name -> !name.isEmpty())
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException none) {
+            return Optional.empty();
+        }
+    }
+}
