@@ -4,12 +4,15 @@ package io.jangada.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.jangada.console.JsonApi.base64;
 import static io.jangada.console.JsonApi.post;
-import static io.jangada.console.JsonApi.put;
 import static io.jangada.console.Pages.PICTURES;
 import static io.jangada.console.Pages.SCRIPT;
+import static io.jangada.console.Pages.button;
 import static io.jangada.console.Pages.hasNoWordsOfJavaScript;
 import static io.jangada.console.Pages.named;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
@@ -17,108 +20,325 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.jangada.testkit.EtcdCluster;
 import io.jangada.testkit.EtcdExtension;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The data view as a person has it, with one member behind it. */
+/** The data view as a person has it, with one member behind it. In keys and values, each character stands for one byte. */
 @Tag("thorough")
 class DataViewTest {
+    private static final String POD = "k8s\0\n\t\n\2v1\22\3Pod\22\4\377\0\1\2";
+
     @RegisterExtension
     static final EtcdExtension ETCD = EtcdExtension
             .of(EtcdCluster.builder().options(Pages::editable));
 
     @RegisterExtension
     final Pages pages = new Pages();
+    private final URI member = ETCD.cluster().leader().endpoint();
+    private final Keys keys = new Keys(member);
 
-    @Test
-    void keysAndValuesStayText() throws Exception {
-        put(leader(), SCRIPT, SCRIPT);
-        Page page = pages.open(leader(), "data", 1280, ColorScheme.LIGHT);
-        page.getByLabel("Keys that begin with").fill("<");
-        page.getByRole(AriaRole.BUTTON, named("Watch")).click();
-        assertThat(page.getByText("Live changes")).isVisible();
-        page.getByRole(AriaRole.BUTTON, named("Show")).click();
-        page.getByRole(AriaRole.BUTTON, named(SCRIPT)).click();
-        assertThat(page.locator("pre").first()).hasText(SCRIPT);
-        page.getByRole(AriaRole.BUTTON, named("History")).click();
-        assertThat(page.locator("td pre").first()).hasText(SCRIPT);
-        put(leader(), SCRIPT, "2" + SCRIPT);
-        assertThat(page.locator(".events li").first()).containsText(SCRIPT + " = 2" + SCRIPT);
-        assertThat(page.locator("main script")).hasCount(0);
+    @AfterEach
+    void clear() {
+        keys.deleteAll();
+        keys.close();
     }
 
-    @Test
-    void keysOfLeasesAndNamesOfUsersStayText() throws Exception {
-        Page page = pages.open(leader(), "data", 390, ColorScheme.LIGHT);
-        page.getByRole(AriaRole.BUTTON, named("Users and roles")).click();
-        assertThat(page.getByText("Users are not in force")).isVisible();
+    @ParameterizedTest
+    @CsvSource({"1280, LIGHT", "390, DARK"})
+    void fitsPhonesAndDesktops(int width, ColorScheme scheme) {
+        keys.putAll(IntStream.range(0, 240).mapToObj(i -> "/registry/events/default/web." + i),
+                POD);
+        keys.putAll(IntStream.range(0, 3).mapToObj(i -> "/registry/pods/default/web-" + i), POD);
+        keys.put("/config/shop", "{\"replicas\":3,\"image\":\"shop:1.4\",\"ports\":[80]}");
+        keys.put("/config/shop", "{\"replicas\":5,\"image\":\"shop:1.4\",\"ports\":[80,443]}");
+        Page page = pages.open(member, "data", width, scheme);
+        for (String name : List.of("config/", "registry/", "pods/", "shop", "History", "Changes")) {
+            button(page, name).click();
+        }
+
+        assertThat(page.locator(".diff del")).hasText(new String[]{"- \"replicas\": 3,", "- 80"});
+        assertThat(page.locator(".diff ins"))
+                .hasText(new String[]{"+ \"replicas\": 5,", "+ 80,", "+ 443"});
+        assertThat(page.locator(".tree")).not().containsText("…");
+        Pages.fits(page);
         hasNoWordsOfJavaScript(page);
+        page.evaluate("scrollTo(0, 0)");
+        page.screenshot(new Page.ScreenshotOptions().setFullPage(true).setClip(0, 0, width, 1_430)
+                .setPath(PICTURES.resolve("console-data-" + width + ".png")));
 
-        post(leader(), "lease/grant", "{'ID': 255, 'TTL': 3600}");
-        post(leader(), "kv/put", "{'key': '" + base64("leased" + SCRIPT) + "', 'lease': 255}");
-        page.getByRole(AriaRole.BUTTON, named("Leases")).click();
-        assertThat(page.getByRole(AriaRole.LISTITEM)
-                .filter(new Locator.FilterOptions().setHasText("leased")))
-                .hasText("leased" + SCRIPT);
-
-        post(leader(), "auth/role/add", "{'name': '" + SCRIPT + "'}");
-        page.getByRole(AriaRole.BUTTON, named("Users and roles")).click();
-        assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(SCRIPT);
-        assertThat(page.locator("main script")).hasCount(0);
+        button(page, "web-0").click();
+        assertThat(page.locator(".value")).containsText("Kubernetes Pod, v1, as protobuf");
+        assertThat(page.locator("pre")).containsText("6b 38 73 00 0a 09");
+        Pages.fits(page);
     }
 
     @Test
-    void withUsersThePageAsksForAPassword() throws Exception {
-        try (EtcdCluster alone = EtcdCluster.of(1)) {
-            URI member = alone.leader().endpoint();
-            post(member, "kv/put", "{'key': '" + base64("hidden") + "'}");
-            post(member, "auth/user/add", "{'name': 'root', 'password': 'right'}");
-            post(member, "auth/user/grant", "{'user': 'root', 'role': 'root'}");
-            post(member, "auth/enable", "{}");
-            Page page = pages.open(member, "data", 390, ColorScheme.LIGHT);
+    void savingChangesOnlyTheBytesThatTheUserTyped() throws Exception {
+        Map<String, String> values = Map.of("binary", POD + "\\x41\r", "crlf", "a\r\nb\r\n",
+                "mixed", "a\r\nb\nc\r", "bom", "\357\273\277caf\303\251\n", "key\377\0", "\n");
+        post(member, "lease/grant", "{'ID': 7, 'TTL': 3600}");
+        values.forEach((key, value) -> keys.put(key, value, 7));
+        Page page = open();
 
-            logIn(page, "wrong");
-            assertThat(page.getByRole(AriaRole.ALERT)).containsText("invalid user ID or password");
-            page.screenshot(new Page.ScreenshotOptions()
-                    .setPath(PICTURES.resolve("console-login-390.png")));
-            logIn(page, "right");
-            assertThat(page.getByRole(AriaRole.BUTTON, named("hidden"))).isVisible();
-            assertThat(page.getByText("This console only reads.")).isVisible();
-            page.locator("#leave").click();
-            assertThat(page.getByLabel("Password")).isVisible();
-            assertThat(page.getByRole(AriaRole.BUTTON, named("hidden"))).hasCount(0);
-            page.close();
-            pages.excuse("Failed to load resource: .* status of 40[01].*");
+        values.forEach((key, value) -> {
+            openKey(page, key.startsWith("key") ? "key\\xff\\x00" : key);
+            button(page, "Save").click();
+            assertThat(page.getByText("Nothing to save")).isVisible();
+            page.getByLabel("New value").press("Control+End");
+            page.keyboard().insertText("\n!");
+            button(page, "Save").click();
+            assertThat(page.getByText("Saved at revision")).isVisible();
+
+            assertThat(keys.get(key)).contains(value + (key.equals("crlf") ? "\r\n!" : "\n!"));
+            assertThat(keys.lease(key)).isEqualTo(7);
+        });
+        var saved = page.waitForDownload(() -> {
+            openKey(page, "binary");
+            button(page, "Download").click();
+        });
+        assertThat(saved.path())
+                .hasBinaryContent(
+                        keys.get("binary").orElseThrow().getBytes(StandardCharsets.ISO_8859_1));
+        post(member, "lease/revoke", "{'ID': 7}");
+    }
+
+    @Test
+    void conflictKeepsBothValuesUntilTheUserDecides() {
+        keys.put("shared", "old");
+        keys.put("other", "");
+        Page page = open();
+        openKey(page, "shared");
+        page.getByLabel("New value").fill("mine");
+        keys.put("shared", "theirs");
+
+        button(page, "Save").click();
+        assertThat(page.getByText("Nothing was saved. Another client changed")).isVisible();
+        assertThat(page.locator(".conflict .value pre")).hasText("theirs");
+        assertThat(pages.decline(button(page, "other"))).startsWith("Discard");
+        page.getByRole(AriaRole.LINK, named("Cluster")).click();
+        assertThat(page.getByLabel("New value")).hasCount(0);
+        page.getByRole(AriaRole.LINK, named("Data")).click();
+        assertThat(page.getByLabel("New value")).hasValue("mine");
+        pages.decline(button(page, "Replace it with mine"));
+        assertThat(keys.get("shared")).contains("theirs");
+
+        keys.put("shared", "newest");
+        pages.agree(button(page, "Replace it with mine"));
+        assertThat(page.locator(".conflict .value pre")).hasText("newest");
+        assertThat(keys.get("shared")).contains("newest");
+        pages.agree(button(page, "Replace it with mine"));
+        assertThat(page.getByText("Saved at revision")).isVisible();
+        assertThat(keys.get("shared")).contains("mine");
+
+        keys.deleteAll();
+        page.getByLabel("New value").fill("late");
+        button(page, "Save").click();
+        assertThat(page.getByText("Another client deleted the key")).isVisible();
+        assertThat(keys.get("shared")).isEmpty();
+    }
+
+    @Test
+    void creatingAndDeletingSpareWhatTheUserHasNotSeen() {
+        keys.put("taken", "first");
+        Page page = open();
+        button(page, "New key").click();
+        Locator name = page.getByRole(AriaRole.TEXTBOX, named("Key"));
+        name.fill("taken");
+        page.getByLabel("New value").fill("mine");
+        button(page, "Create").click();
+        assertThat(page.getByText("This key exists already")).isVisible();
+        assertThat(keys.get("taken")).contains("first");
+
+        name.fill("free\\xff");
+        button(page, "Create").click();
+        assertThat(button(page, "free\\xff")).isVisible();
+        assertThat(keys.get("free\377")).contains("mine");
+
+        openKey(page, "taken");
+        assertThat(pages.decline(button(page, "Delete the key")))
+                .isEqualTo("Delete the key taken?");
+        keys.put("taken", "second");
+        pages.agree(button(page, "Delete the key"));
+        assertThat(page.getByText("Nothing was deleted")).isVisible();
+        assertThat(keys.get("taken")).contains("second");
+        button(page, "Open the stored version").click();
+        pages.agree(button(page, "Delete the key"));
+        assertThat(button(page, "taken")).hasCount(0);
+        assertThat(keys.get("taken")).isEmpty();
+    }
+
+    @Test
+    void saveWithoutAnAnswerCanBeRepeated() {
+        keys.put("k", "old");
+        Page page = open();
+        openKey(page, "k");
+        page.getByLabel("New value").fill("new");
+        pages.excuse("Failed to load resource: net::.*");
+        page.route("**/kv/txn", route -> {
+            route.fetch();
+            route.abort();
+        }, new Page.RouteOptions().setTimes(1));
+
+        button(page, "Save").click();
+        assertThat(page.getByText("may or may not have happened")).isVisible();
+        button(page, "Save").click();
+        assertThat(page.getByText("The key has this value already")).isVisible();
+    }
+
+    @Test
+    void treeAndSearchReadFewKeysAndSaySo() {
+        keys.putAll(IntStream.range(10_000, 40_000).mapToObj(i -> "flat/" + i), "12345");
+        keys.putAll(IntStream.range(0, 6).mapToObj(i -> "large/" + i), "x".repeat(400_000));
+        keys.putAll(List.of("small", "small/", "small/a", "small0").stream(), "needle");
+        Page page = open();
+        assertThat(page.locator(".heads")).containsText("30,010 keys");
+        assertThat(row(page, "small/")).hasText("small/225 B");
+        assertThat(row(page, "flat/")).containsText("30,000about 439 KiBfrom 100 keys");
+        assertThat(row(page, "large/")).containsText("from 1 key"); // Six exceed one answer.
+        assertThat(page.locator(".node button .key"))
+                .hasText(new String[]{"flat/", "large/", "small", "small/", "small0"});
+        List<JsonObject> ranges = new ArrayList<>();
+        page.onRequest(request -> {
+            if (request.url().endsWith("kv/range")) {
+                ranges.add(JsonParser.parseString(request.postData()).getAsJsonObject());
+            }
+        });
+
+        row(page, "flat/").getByText("Measure").click();
+        assertThat(row(page, "flat/")).hasText("flat/30,000439 KiB");
+        button(page, "flat/").click();
+        assertThat(page.locator(".inside li")).hasCount(50);
+        button(page, "More").click();
+        assertThat(page.locator(".inside li button").last()).hasText("10099");
+
+        page.getByLabel("Keys that contain").fill("9999");
+        button(page, "Show").click();
+        assertThat(button(page, "Search the rest")).isVisible();
+        assertThat(page.getByText("Found 2 in the first 21,300 of 30,010 keys.")).isVisible();
+        button(page, "Search the rest").click();
+        assertThat(page.getByText("Found 3 in all 30,010 keys.")).isVisible();
+
+        page.getByLabel("Keys that contain").fill("flat/100");
+        button(page, "Show").click();
+        assertThat(page.getByText("Found 50 in the first 50 of")).isVisible();
+        button(page, "Search the rest").click();
+        assertThat(page.locator(".hits li").nth(50)).hasText("flat/10050");
+
+        page.getByLabel("Keys that begin with").fill("s");
+        page.getByLabel("Keys that contain").fill("needle");
+        page.getByLabel("Search values too").check();
+        button(page, "Show").click();
+        assertThat(page.getByText("Found 4 in all 4 keys.")).isVisible();
+        assertThat(ranges).isNotEmpty().allMatch(
+                range -> range.has("count_only") || range.get("limit").getAsInt() <= 5_000);
+    }
+
+    @Test
+    void historyEndsWhereItWasCompacted() throws Exception {
+        long first = keys.put("k", "a\n");
+        long second = keys.put("k", "a\r\n");
+        keys.put("k", "b");
+        post(member, "kv/compaction", "{'revision': " + second + "}");
+        pages.excuse("Failed to load resource: .* status of 400.*");
+        Page page = open();
+        openKey(page, "k");
+
+        button(page, "History").click();
+        assertThat(page.getByText("Older versions were compacted.")).isVisible();
+        button(page, "Changes").click();
+        assertThat(page.locator(".diff > *")).hasText(new String[]{"- a\\x0d", "+ b"});
+        page.getByLabel("From revision").fill(String.valueOf(first));
+        button(page, "Compare").click();
+        assertThat(page.getByText("required revision has been compacted")).isVisible();
+        assertThat(page.locator(".diff")).hasCount(0);
+    }
+
+    @Test
+    void keysAndValuesStayText() {
+        String key = "<img src=x onerror=alert(1)>";
+        keys.put(key, SCRIPT);
+        Page page = open();
+        button(page, "Watch").click();
+        assertThat(page.getByText("Nothing yet.")).isVisible();
+        openKey(page, key);
+        assertThat(page.locator("pre")).hasText(SCRIPT);
+        button(page, "History").click();
+        button(page, "Value").click();
+        assertThat(page.locator(".history pre")).hasText(SCRIPT);
+        keys.put(SCRIPT, "2" + SCRIPT);
+        assertThat(page.locator(".events li")).containsText(SCRIPT + " = 2" + SCRIPT);
+        assertThat(page.locator("main script, main img")).hasCount(0);
+    }
+
+    @Test
+    void leasesUsersAndRolesGoOnlyAfterAQuestion() throws Exception {
+        post(member, "lease/grant", "{'ID': 255, 'TTL': 3600}");
+        keys.put(SCRIPT, "", 255);
+        post(member, "auth/role/add", "{'name': '" + SCRIPT + "'}");
+        post(member, "auth/role/grant",
+                "{'name': '" + SCRIPT + "', 'perm': {'permType': 'READWRITE',"
+                        + " 'key': '" + base64("a/") + "', 'range_end': '" + base64("a0") + "'}}");
+        post(member, "auth/user/add", "{'name': 'u', 'options': {'no_password': true}}");
+        Page page = pages.open(member, "data", 390, ColorScheme.LIGHT);
+
+        button(page, "Leases").click();
+        button(page, "Show keys").click();
+        assertThat(page.getByRole(AriaRole.LISTITEM)).hasText(SCRIPT);
+        assertThat(pages.decline(button(page, "Revoke"))).contains("lease ff", "1 key");
+        assertThat(keys.get(SCRIPT)).isPresent();
+        pages.agree(button(page, "Revoke"));
+        assertThat(page.getByText("There are no leases.")).isVisible();
+
+        button(page, "Users and roles").click();
+        assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(new String[]{"u", SCRIPT});
+        hasNoWordsOfJavaScript(page);
+        Pages.fits(page);
+        Locator grant = page.getByRole(AriaRole.FORM, named("Allow keys"));
+        grant.getByLabel("Role").fill(SCRIPT);
+        assertThat(pages.decline(button(page, "Allow keys"))).endsWith("read all keys?");
+        grant.getByLabel("Keys that begin with").fill("a/");
+        assertThat(pages.decline(button(page, "Allow keys"))).contains("Replace");
+        assertThat(pages.decline(button(page, "Delete").first())).isEqualTo("Delete the user u?");
+        assertThat(pages.decline(button(page, "Delete").last())).startsWith("Delete the role");
+        pages.agree(button(page, "Delete").first());
+        assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(new String[]{SCRIPT});
+        assertThat(page.getByRole(AriaRole.LISTITEM))
+                .hasText("read and write keys that begin with a/");
+        pages.agree(button(page, "Delete"));
+        assertThat(page.getByRole(AriaRole.ROWHEADER)).hasCount(0);
+    }
+
+    /** The checks are in a script, because they call the page's functions thousands of times. */
+    @Test
+    void bytesFormatsAndDifferencesAreExact() throws Exception {
+        int seed = Integer.getInteger("jangada.seed", 1);
+        System.out.println("seed " + seed);
+        try (var script = DataViewTest.class.getResourceAsStream("data-checks.js")) {
+            assertThat(open().evaluate(new String(script.readAllBytes(), StandardCharsets.UTF_8),
+                    seed))
+                    .isEqualTo(List.of());
         }
     }
 
-    private static void logIn(Page page, String password) {
-        page.getByLabel("Name").fill("root");
-        page.getByLabel("Password").fill(password);
-        page.keyboard().press("Enter");
+    private Page open() {
+        return pages.open(member, "data", 1280, ColorScheme.LIGHT);
     }
 
-    @Test
-    void bytesThatAreNoTextAreNotOfferedForEditing() throws Exception {
-        put(leader(), "binary", "a\0b");
-        Page page = pages.open(leader(), "data", 1280, ColorScheme.LIGHT);
-        page.getByRole(AriaRole.BUTTON, named("binary")).click();
-        assertThat(page.locator("pre").first()).hasText("a\\x00b");
-        assertThat(page.getByLabel("New value")).hasValue("");
+    private static void openKey(Page page, String name) {
+        button(page, name).click();
+        assertThat(page.locator("h2").last()).hasText(name);
     }
 
-    @Test
-    void savesANewValue() throws Exception {
-        put(leader(), "edited", "old");
-        Page page = pages.open(leader(), "data", 390, ColorScheme.LIGHT);
-        page.getByRole(AriaRole.BUTTON, named("edited")).click();
-        page.getByLabel("New value").fill("new");
-        page.getByRole(AriaRole.BUTTON, named("Save")).click();
-        assertThat(page.locator("pre").first()).hasText("new");
-    }
-
-    private static URI leader() {
-        return ETCD.cluster().leader().endpoint();
+    private static Locator row(Page page, String name) {
+        return page.locator(".node").filter(new Locator.FilterOptions().setHas(button(page, name)));
     }
 }

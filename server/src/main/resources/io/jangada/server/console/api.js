@@ -84,7 +84,7 @@ export function ask(question) {
 }
 
 /**
- * A method of the JSON API. If it ends without an answer, the member may still apply it.
+ * A method of the JSON API, by the path on which a client certificate names the user. If it ends without an answer, the member may still apply it.
  * @param {string} method
  * @param {object} [request]
  * @param {Record<string, string>} [headers]
@@ -92,19 +92,44 @@ export function ask(question) {
  */
 export function call(method, request = {}, headers = {}) {
   return within(callMillis, async signal =>
-    (await answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request), headers, signal})).json());
+    (await answer(`/console/v3/${method}`, {method: "POST", body: JSON.stringify(request), headers, signal})).json());
+}
+
+/**
+ * The same, but it breaks off an answer that is longer than `bytesMax`, and then returns null.
+ * @param {string} method
+ * @param {object} request
+ * @param {number} bytesMax
+ * @returns {Promise<any>}
+ */
+export function callWithin(method, request, bytesMax) {
+  return within(callMillis, async signal => {
+    const reader = (await answer(`/console/v3/${method}`, {method: "POST", body: JSON.stringify(request), signal})).body?.getReader();
+    const decoder = new TextDecoder();
+    let text = "";
+    while (reader && text.length <= bytesMax) {
+      const {done, value} = await reader.read();
+      if (done) {
+        return JSON.parse(text);
+      }
+      text += decoder.decode(value, {stream: true});
+    }
+    await reader?.cancel();
+    return null;
+  });
 }
 
 /**
  * A method that answers with a line for each message, until `signal` ends it. Only the start has a time limit.
  * @param {string} method
- * @param {object} request
+ * @param {object[]} requests
  * @param {(message: any) => void} each
  * @param {AbortSignal} signal
  */
-export async function stream(method, request, each, signal) {
+export async function stream(method, requests, each, signal) {
+  const body = requests.map(request => JSON.stringify(request)).join("\n");
   const response = await within(callMillis, limit =>
-    answer(`/v3/${method}`, {method: "POST", body: JSON.stringify(request), signal: AbortSignal.any([signal, limit])}));
+    answer(`/console/v3/${method}`, {method: "POST", body, signal: AbortSignal.any([signal, limit])}));
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   while (reader) {
@@ -132,6 +157,11 @@ export async function login(name, password) {
   token = (await call("auth/authenticate", {name, password})).token;
 }
 
+/** Asks for a password although the member knows the user by a certificate. */
+export function askForLogin() {
+  loginNeeded();
+}
+
 export function logout() {
   token = "";
 }
@@ -150,44 +180,4 @@ export function encode(text) {
     binary += String.fromCharCode(byte);
   }
   return btoa(binary);
-}
-
-/** @param {string | undefined} base64 */
-function bytes(base64) {
-  return Uint8Array.from(atob(base64 ?? ""), char => char.charCodeAt(0));
-}
-
-/**
- * Bytes as text; those that are none as \x00.
- * @param {string | undefined} base64
- */
-export function decode(base64) {
-  const all = bytes(base64);
-  try {
-    const text = new TextDecoder("utf-8", {fatal: true, ignoreBOM: true}).decode(all);
-    // eslint-disable-next-line no-control-regex -- It finds control characters, to show them.
-    return text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/g,
-      char => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`);
-  } catch {
-    return Array.from(all, byte => byte >= 32 && byte < 127
-      ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, "0")}`).join("");
-  }
-}
-
-/**
- * The range of all keys that begin with `prefix`.
- * @param {string} prefix
- */
-export function prefixed(prefix) {
-  const first = bytes(encode(prefix));
-  let last = first.length - 1;
-  while (last >= 0 && first[last] === 255) {
-    last--;
-  }
-  if (last < 0) {
-    return {key: "AA==", range_end: "AA=="};
-  }
-  const end = first.slice(0, last + 1);
-  end[last]++;
-  return {key: encode(prefix), range_end: btoa(String.fromCharCode(...end))};
 }

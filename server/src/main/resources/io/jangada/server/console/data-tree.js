@@ -1,0 +1,206 @@
+// The keys as a tree by "/". It reads only the folders that are open, and only a sample of each folder's keys.
+import {reason} from "./api.js";
+import {alertLine, attempt, button, counted, keyName, keyText, latest} from "./data-controls.js";
+import {onlyKey, prefixed, within} from "./data-ranges.js";
+import {bytesOf, children, count, firstKeys, scan} from "./data-store.js";
+import {fill, h, say} from "./dom.js";
+import {number, size} from "./figures.js";
+
+/** @import {Bytes} from "./data-bytes.js" */
+/** @import {Range} from "./data-ranges.js" */
+
+/** @typedef {{path: Bytes, isFolder: boolean}} Node */
+
+const rowsAtOnce = 50;
+/** A folder that is alone on its level opens by itself, down to this depth. */
+const openedDepthMax = 8;
+const sampleBytes = 256 << 10;
+/** After the samples of one step have read so much, the remaining rows get a size only on request. */
+const stepBytesMax = 16 << 20;
+/** A browser has six connections to a member, and the rest of the page needs some. */
+const samplesAtOnce = 2;
+
+/**
+ * The number of keys in `ranges` and their size, as two cells. Unless all keys were read, the size is marked as an estimate.
+ * @param {Range[]} ranges
+ * @param {AbortSignal} signal
+ */
+function figures(ranges, signal) {
+  const keys = h("span", {class: "count"}), bytes = h("span", {class: "size"}, "…"), measuring = latest();
+  /** @type {number | undefined} */
+  let total;
+
+  /** @param {boolean} isWhole whether to read all keys, or a sample */
+  async function measure(isWhole) {
+    let keysRead = 0, bytesRead = 0;
+    for await (const {found, isLast} of scan(ranges, "values", AbortSignal.any([signal, measuring.begin()]))) {
+      keysRead += found.length;
+      bytesRead += bytesOf(found);
+      if (isLast) {
+        say(keys, number(keysRead));
+        fill(bytes, size(bytesRead));
+      } else if (isWhole || keysRead >= firstKeys || bytesRead >= sampleBytes) {
+        const all = await countKeys();
+        offer(keysRead > 0 ? `about ${size(bytesRead / keysRead * all)}` : "", `from ${counted(keysRead, "key")}`, isWhole);
+        if (!isWhole) {
+          break;
+        }
+      }
+    }
+    return bytesRead;
+  }
+
+  async function countKeys() {
+    total ??= await count(ranges);
+    say(keys, number(total));
+    return total;
+  }
+
+  const shown = h("span"), basis = h("span");
+  const action = button("Measure", () => {
+    if (action.textContent === "Stop") {
+      measuring.stop();
+      say(action, "Measure");
+    } else {
+      say(action, "Stop");
+      measure(true).catch(fail);
+    }
+  }, {class: "link"});
+
+  /**
+   * @param {string} estimate
+   * @param {string} note
+   * @param {boolean} isMeasuring
+   */
+  function offer(estimate, note, isMeasuring) {
+    say(shown, estimate);
+    say(basis, note);
+    say(action, isMeasuring ? "Stop" : "Measure");
+    if (!shown.parentNode) {
+      fill(bytes, shown, h("small", null, basis, " ", action));
+    }
+  }
+
+  /** @param {unknown} error */
+  function fail(error) {
+    if (!(error instanceof DOMException)) {
+      offer("unknown", reason(error), false);
+    }
+    return 0;
+  }
+
+  return {
+    keys,
+    bytes,
+    sample: () => measure(false).catch(fail),
+    skip: () => countKeys().then(() => offer("", "not read", false)).catch(fail),
+  };
+}
+
+/**
+ * @param {Range[]} readable
+ * @param {(key: Bytes) => unknown} open
+ */
+export function tree(readable, open) {
+  const element = h("div", {class: "tree"}), loading = latest();
+  /**
+   * The number of rows in each open folder, so that a refresh shows the same ones; 0 if the user has closed the folder.
+   * @type {Map<Bytes, number>}
+   */
+  const rowCounts = new Map();
+  /** @type {Promise<unknown>[]} */
+  const lanes = Array.from({length: samplesAtOnce}, () => Promise.resolve());
+
+  /**
+   * The rows below `prefix`.
+   * @param {Bytes} prefix
+   * @param {{depth: number, signal: AbortSignal, budget: {bytes: number}}} place
+   */
+  async function level(prefix, {depth, signal, budget}) {
+    const list = h("ul"), problem = alertLine(), nodes = children(readable, prefix, signal);
+    const more = button("More", () => attempt(problem, () => extend(rowsAtOnce, {bytes: stepBytesMax})), {hidden: true});
+    let next = await nodes.next();
+
+    /**
+     * @param {number} wanted
+     * @param {{bytes: number}} left
+     */
+    async function extend(wanted, left) {
+      more.disabled = true; // After a failure it stays so: the walk has ended, and "Show" begins a new one.
+      for (let added = 0; added < wanted && !next.done; added++) {
+        const node = next.value;
+        next = await nodes.next();
+        const isAlone = next.done === true && list.childElementCount === 0 && depth < openedDepthMax;
+        list.append(await row(node, node.path.slice(depth > 0 ? prefix.length : 0), isAlone, {depth: depth + 1, signal, budget: left}));
+      }
+      rowCounts.set(prefix, Math.max(rowsAtOnce, list.childElementCount));
+      more.hidden = next.done === true;
+      more.disabled = false;
+    }
+
+    await extend(rowCounts.get(prefix) || rowsAtOnce, budget);
+    return h("div", null, list, more, problem);
+  }
+
+  /**
+   * @param {Node} node
+   * @param {Bytes} name
+   * @param {boolean} isAlone
+   * @param {{depth: number, signal: AbortSignal, budget: {bytes: number}}} place
+   */
+  async function row({path, isFolder}, name, isAlone, place) {
+    const {signal, budget} = place;
+    const cells = figures(within(readable, isFolder ? prefixed(path) : onlyKey(path)), signal);
+    lanes.push(Promise.resolve(lanes.shift()).then(async () => {
+      const read = signal.aborted ? 0 : await (budget.bytes > 0 ? cells.sample() : cells.skip());
+      budget.bytes -= read ?? 0;
+    }));
+    const link = button(keyText(name || path), () => isFolder ? toggle() : open(path), {class: isFolder ? "folder" : "link", title: keyName(path)});
+    const below = h("div", {class: "inside"}), opening = latest();
+
+    /** @param {{bytes: number}} left */
+    async function expand(left) {
+      const own = AbortSignal.any([signal, opening.begin()]);
+      link.setAttribute("aria-expanded", "true");
+      const rows = await level(path, {depth: place.depth, signal: own, budget: left});
+      own.throwIfAborted();
+      fill(below, rows);
+    }
+
+    function toggle() {
+      if (link.getAttribute("aria-expanded") === "true") {
+        opening.stop();
+        rowCounts.set(path, 0);
+        link.setAttribute("aria-expanded", "false");
+        fill(below);
+      } else {
+        const problem = alertLine();
+        fill(below, problem);
+        attempt(problem, () => expand({bytes: stepBytesMax}));
+      }
+    }
+
+    if (isFolder) {
+      link.setAttribute("aria-expanded", "false");
+      if (rowCounts.get(path) ?? isAlone) {
+        await expand(budget);
+      }
+    }
+    return h("li", null, h("div", {class: "node"}, link, isFolder ? cells.keys : h("span"), cells.bytes), below);
+  }
+
+  return {
+    element,
+    stop: loading.stop,
+    /** @param {Bytes} prefix */
+    async show(prefix) {
+      const signal = loading.begin();
+      const total = await count(within(readable, prefixed(prefix)));
+      const rows = await level(prefix, {depth: 0, signal, budget: {bytes: stepBytesMax}});
+      signal.throwIfAborted();
+      fill(element, total === 0 ? h("p", null, prefix ? "No key begins like this." : "There are no keys.") : [
+        h("div", {class: "node heads"}, h("span", null, counted(total, "key")), h("span", {class: "count"}, "Keys"), h("span", {class: "size"}, "Size")),
+        rows]);
+    },
+  };
+}

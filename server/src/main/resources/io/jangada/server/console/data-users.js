@@ -1,0 +1,106 @@
+// The part "Users and roles" of the data view. Root sees and changes all of them; other users see their own.
+import {call} from "./api.js";
+import {unescaped, visible} from "./data-bytes.js";
+import {alertLine, attempt, button, field, form, input, keyName, keyText} from "./data-controls.js";
+import {allKeys, fromJson, noEnd, onlyKey, prefixed, toJson} from "./data-ranges.js";
+import {permissionsOf, rolesOf} from "./data-rights.js";
+import {fill, h, table} from "./dom.js";
+
+/** @import {Permission, Rights} from "./data-rights.js" */
+
+const namesAtOnce = 100;
+const verbs = {READ: "read", WRITE: "write", READWRITE: "read and write"};
+
+/** @param {Permission} permission */
+function permissionItem(permission) {
+  const {from, to} = fromJson(permission);
+  return h("li", null, `${verbs[permission.permType ?? "READ"]} `, from === allKeys.from && to === noEnd ? "all keys"
+    : to === onlyKey(from).to ? keyText(from)
+      : to === prefixed(from).to ? ["keys that begin with ", keyText(from)]
+        : ["keys from ", keyText(from), to === noEnd ? " on" : [" up to ", keyText(to)]]);
+}
+
+/** @param {Rights} rights */
+export function usersPart(rights) {
+  const list = h("div"), problem = alertLine(), edits = rights.edits && rights.isRoot;
+  let shown = namesAtOnce;
+
+  async function load() {
+    const {enabled} = await call("auth/status");
+    /** @type {string[]} */
+    const users = rights.isRoot ? (await call("auth/user/list")).users ?? [] : [rights.user];
+    /** @type {string[]} */
+    const roles = rights.isRoot ? (await call("auth/role/list")).roles ?? [] : rights.roles;
+    const userRows = await Promise.all(users.slice(0, shown).map(userRow)), roleRows = await Promise.all(roles.slice(0, shown).map(roleRow));
+    const change = edits ? ["Change"] : [];
+    fill(list, h("p", null, !enabled ? "Users are not in force: everybody may do everything."
+      : rights.isRoot ? "Requests need a user." : "Only root sees other users and their roles."),
+    users.length > 0 && table("Users", ["User", "Roles", ...change], userRows),
+    roles.length > 0 && table("Roles", ["Role", "May", ...change], roleRows),
+    Math.max(users.length, roles.length) > shown && button("More", () => {
+      shown += namesAtOnce;
+      attempt(problem, load);
+    }));
+  }
+
+  /** @param {string} name */
+  async function userRow(name) {
+    return [visible(name), visible((await rolesOf(name)).join(", ")) || "none",
+      ...deletion(`Delete the user ${visible(name)}?`, "auth/user/delete", {name})];
+  }
+
+  /** @param {string} role */
+  async function roleRow(role) {
+    const all = role === "root" ? null : await permissionsOf(role);
+    return [visible(role), !all ? "everything" : all.length > 0 ? h("ul", null, all.map(permissionItem)) : "nothing",
+      ...deletion(`Delete the role ${visible(role)}? All its users lose it.`, "auth/role/delete", {role})];
+  }
+
+  /**
+   * @param {string} question
+   * @param {string} method
+   * @param {object} request
+   */
+  function deletion(question, method, request) {
+    return edits ? [button("Delete", () => confirm(question) && attempt(problem, () => change(method, request)))] : [];
+  }
+
+  /**
+   * @param {string} method
+   * @param {object} request
+   * @param {HTMLInputElement[]} used the fields to empty afterwards
+   */
+  async function change(method, request, ...used) {
+    await call(method, request);
+    used.forEach(one => one.value = "");
+    await load();
+  }
+
+  function grantForm() {
+    const role = input({required: true}), prefix = input({class: "key"});
+    const type = h("select", null, Object.entries(verbs).map(([value, text]) => h("option", {value}, text)));
+    return form("Allow keys", async () => {
+      const name = role.value, start = unescaped(prefix.value), range = toJson(prefixed(start));
+      // A role has one permission for a range, so a new one replaces the old one.
+      const old = (await permissionsOf(name)).find(one => one.key === range.key && one.range_end === range.range_end);
+      const keys = start ? `the keys that begin with ${keyName(start)}` : "all keys", verb = type.selectedOptions[0].text;
+      if (old ? confirm(`The role ${name} may ${verbs[old.permType ?? "READ"]} ${keys}. Replace that with "${verb}"?`)
+        : start || confirm(`Let the role ${name} ${verb} all keys?`)) {
+        await change("auth/role/grant", {name, perm: {permType: type.value, ...range}}, role, prefix);
+      }
+    }, field("Role", role), field("Keys that begin with", prefix), field("To", type));
+  }
+
+  function forms() {
+    const [newUser, newRole, user, role] = Array.from({length: 4}, () => input({required: true}));
+    const password = input({type: "password", required: true, autocomplete: "new-password"});
+    return [
+      form("Add a user", () => change("auth/user/add", {name: newUser.value, password: password.value}, newUser, password),
+        field("Name", newUser), field("Password", password)),
+      form("Add a role", () => change("auth/role/add", {name: newRole.value}, newRole), field("Name", newRole)),
+      form("Give a role", () => change("auth/user/grant", {user: user.value, role: role.value}, user, role), field("User", user), field("Role", role)),
+      grantForm()];
+  }
+
+  return {element: h("section", {class: "panel"}, problem, list, edits && forms()), load: () => attempt(problem, load)};
+}
