@@ -2,18 +2,34 @@
 import {fill, h, say} from "./dom.js";
 import {flows, joined, perSecond, quantile, size, time} from "./figures.js";
 
+/** @import {Cluster} from "./types.js" */
+
+/**
+ * The cluster between two answers; `at` is in seconds, and the maps are by the names of the members.
+ * @typedef {{at: number, writes: number, reads: number, half: number | null, most: number | null,
+ *   forces: Map<string, number | null>, memory: Map<string, number>}} Sample
+ */
+/** @typedef {[name: string, find: (sample: Sample) => number | null | undefined]} Line */
+/** @typedef {{title: string, format: (value: number) => string, lines: (members: string[]) => Line[]}} Chart */
+/** @typedef {Chart & {figure: HTMLElement, names: string, values: HTMLElement[], box?: HTMLElement, plot?: uPlot}} Drawn */
+
 const samplesMax = 600;
+/** @type {Sample[]} */
 const samples = [];
 const clock = new Intl.DateTimeFormat("en", {hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23"});
 const powers = Array.from({length: 40}, (ignored, power) => 2 ** power);
 const dashes = [[], [6, 4], [2, 3], [10, 3, 2, 3], [1, 5]];
 
-/** Remembers what changed between two answers of the cluster. */
+/**
+ * Remembers what changed between two answers of the cluster.
+ * @param {Cluster | undefined} before
+ * @param {Cluster} cluster
+ */
 export function record(before, cluster) {
-  const rows = cluster.members.filter(member => member.figures).map(member => {
-    const old = before?.members.find(one => one.id === member.id)?.figures;
-    return old && old.millis < member.figures.millis ? {name: member.name || member.id, ...flows(old, member.figures)} : null;
-  }).filter(row => row);
+  const rows = cluster.members.flatMap(({id, name, figures}) => {
+    const old = before?.members.find(one => one.id === id)?.figures;
+    return old && figures && old.millis < figures.millis ? [{name: name || id, ...flows(old, figures)}] : [];
+  });
   if (rows.length > 0) {
     const requests = joined(rows.map(row => row.written));
     samples.push({
@@ -30,6 +46,7 @@ export function record(before, cluster) {
   }
 }
 
+/** @type {Chart[]} */
 const charts = [
   {title: "Requests", format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
   {title: "Time of a write", format: time, lines: () => [["half of them", one => one.half], ["99 %", one => one.most]]},
@@ -37,11 +54,19 @@ const charts = [
   {title: "Memory of the heap", format: size, lines: members => members.map(name => [name, one => one.memory.get(name)])},
 ];
 
+/**
+ * A piece of a line, for the legend.
+ * @param {number[]} dash
+ * @param {number} place
+ */
 function sketch(dash, place) {
   const canvas = h("canvas", {width: 44, height: 4, "aria-hidden": "true"});
   canvas.style.width = "22px";
   canvas.style.height = "2px";
   const context = canvas.getContext("2d");
+  if (!context) {
+    return canvas;
+  }
   context.scale(2, 2);
   context.strokeStyle = colour(place);
   context.lineWidth = 2;
@@ -53,18 +78,19 @@ function sketch(dash, place) {
   return canvas;
 }
 
-const style = name => {
+const style = (/** @type {string} */ name) => {
   const probe = h("i", {class: name, hidden: true});
   document.body.append(probe);
   const found = getComputedStyle(probe).color;
   probe.remove();
   return found;
 };
-const colour = place => style(place === 0 ? "ink-accent" : "ink-quiet");
+const colour = (/** @type {number} */ place) => style(place === 0 ? "ink-accent" : "ink-quiet");
 
 /** All charts; `update` draws what is new, `stop` lets go. */
 export function chartGrid() {
-  const drawn = charts.map(chart => ({...chart, figure: h("figure", {class: "panel chart"}), plot: null, names: ""}));
+  /** @type {Drawn[]} */
+  const drawn = charts.map(chart => ({...chart, figure: h("figure", {class: "panel chart"}), names: "", values: []}));
   const sizes = new ResizeObserver(entries => entries.forEach(entry => {
     drawn.find(one => one.box === entry.target)?.plot?.setSize({width: entry.contentRect.width, height: 170});
   }));
@@ -77,7 +103,12 @@ export function chartGrid() {
   };
   scheme.addEventListener("change", forget);
 
-  function begin(one, lines) {
+  /**
+   * @param {Drawn} one
+   * @param {Line[]} lines
+   * @param {typeof uPlot} Plot
+   */
+  function begin(one, lines, Plot) {
     one.plot?.destroy();
     one.values = lines.map(() => h("strong"));
     one.box = h("div", {"aria-hidden": "true"});
@@ -85,7 +116,7 @@ export function chartGrid() {
       h("p", null, lines.map(([name], place) => h("span", null, sketch(dashes[place % 5], place), ` ${name} `, one.values[place])))), one.box);
     const quiet = style("ink-quiet"), grid = style("ink-line");
     const axis = {stroke: quiet, grid: {stroke: grid, width: 1}, ticks: {show: false}, font: "12px system-ui"};
-    one.plot = new window.uPlot({
+    one.plot = new Plot({
       width: one.box.clientWidth || 300, height: 170, legend: {show: false}, cursor: {show: false},
       scales: {y: {range: (plot, low, high) => [0, high > 0 ? high * 1.15 : 1]}},
       axes: [{...axis, space: 80, values: (plot, ticks) => ticks.map(tick => clock.format(tick * 1000))},
@@ -106,10 +137,13 @@ export function chartGrid() {
       const names = lines.map(line => line[0]).join("\n");
       if (one.names !== names) {
         one.names = names;
-        begin(one, lines);
+        begin(one, lines, window.uPlot);
       }
-      lines.forEach(([, find], place) => say(one.values[place], one.format(find(last) ?? null)));
-      one.plot.setData([samples.map(sample => sample.at), ...lines.map(([, find]) => samples.map(sample => find(sample) ?? null))]);
+      lines.forEach(([, find], place) => {
+        const value = find(last) ?? null;
+        say(one.values[place], value === null ? "–" : one.format(value));
+      });
+      one.plot?.setData([samples.map(sample => sample.at), ...lines.map(([, find]) => samples.map(sample => find(sample) ?? null))]);
     }
   }
 

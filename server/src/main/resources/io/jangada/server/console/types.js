@@ -97,6 +97,8 @@
  * @property {Peer[]} [peers]
  * @property {Record<string, Progress>} [progress] only on the leader
  * @property {Inside} [inside]
+ * @property {import("./health.js").Finding[]} [health] the member's judgement of itself; an earlier release has none
+ * @property {import("./health.js").Certificate[]} [certificates]
  */
 
 /**

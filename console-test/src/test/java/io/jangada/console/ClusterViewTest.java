@@ -1,0 +1,90 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.ColorScheme;
+import io.jangada.testkit.EtcdExtension;
+import io.jangada.testkit.EtcdMember;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The cluster view shows the members' judgement of themselves. */
+@Tag("thorough")
+class ClusterViewTest {
+    private static final String MARKUP = "<img src=x onerror=alert(1)>.corrupt";
+
+    @RegisterExtension
+    static final EtcdExtension ETCD = EtcdExtension.of(3);
+
+    @RegisterExtension
+    final Pages pages = new Pages();
+
+    @Test
+    void findingsComeAndGoWithTheirCause() throws Exception {
+        List<EtcdMember> members = ETCD.cluster().members();
+        Page page = pages.open(members.getFirst().endpoint(), "cluster", 1280, ColorScheme.LIGHT);
+        Locator sentence = page.locator(".lead:not(.warning)");
+        Locator findings = page.locator(".findings");
+
+        Path damaged = Files
+                .createFile(members.getLast().dataDirectory().resolve("member").resolve(MARKUP));
+        assertThat(findings).containsText(members.getLast().name() + " has set aside");
+        assertThat(findings).containsText(MARKUP);
+        assertThat(sentence).containsText(
+                Pattern.compile("All 3 members answer; .+ leads. The members report .*warning"));
+        Files.delete(damaged);
+        assertThat(findings).not().containsText("has set aside");
+
+        members.get(1).kill();
+        members.get(2).kill();
+        assertThat(sentence).containsText("1 of 3 members answers; that is no majority");
+        assertThat(findings.locator("li").first()).containsText("After the loss of a majority");
+        assertThat(findings).containsText("is not connected to " + members.getLast().name());
+        picture(page, "console-cluster-trouble");
+    }
+
+    /* The test kit has no TLS and no earlier release, so the test edits the member's answer. */
+    @Test
+    void cardsShowQuotaCertificatesAndMembersThatDoNotJudge() {
+        Page page = pages.open(ETCD.cluster().leader().endpoint(), "cluster", 390,
+                ColorScheme.DARK);
+        Instant end = Instant.now().plus(Duration.ofHours(12 * 24 + 12));
+        String certificates = """
+                "certificates":[{"side":"peers","authority":true,"subject":"CN=ca","notAfter":"2001-01-01T00:00:00Z"},
+                {"side":"clients","authority":false,"subject":"CN=m","notAfter":"%s"}]"""
+                .formatted(end);
+        page.route("**/console/api/cluster", route -> route.fulfill(new Route.FulfillOptions()
+                .setContentType("application/json").setBody(route.fetch().text()
+                        .replace("\"certificates\":[]", certificates)
+                        .replaceFirst("\"health\":", "\"unknown\":")
+                        .replaceAll("\"databaseBytes\":\\d+", "\"databaseBytes\":768")
+                        .replaceAll("\"quotaBytes\":\\d+", "\"quotaBytes\":1024"))));
+
+        Locator cards = page.locator(".members");
+        assertThat(cards).containsText("75 % of 1.0 KiB");
+        assertThat(cards).containsText("certificate for clients: 12 days left");
+        assertThat(cards).containsText("authority for peers: expired");
+        assertThat(cards).containsText("not told by this release");
+        assertThat(page.locator(".lead:not(.warning)")).not().containsText("All checks pass");
+        picture(page, "console-cluster-certificates");
+        page.unrouteAll();
+    }
+
+    private static void picture(Page page, String name) {
+        Pages.fits(page);
+        Pages.hasNoWordsOfJavaScript(page);
+        page.screenshot(
+                new Page.ScreenshotOptions().setPath(Path.of("target/screenshots", name + ".png")));
+    }
+}
