@@ -14,6 +14,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Half or more of the members of {{ $labels.job }} are down. Start them."
+      # Each member judges itself. The rules below these two also work for members of earlier releases, which do not.
+      - alert: JangadaHealthProblem
+        expr: jangada_server_health{job=~".*jangada.*"} == 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a problem with {{ $labels.check }}. jangada doctor says what to do."
+      - alert: JangadaHealthWarning
+        expr: jangada_server_health{job=~".*jangada.*"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a warning about {{ $labels.check }}. jangada doctor says what to do."
       - alert: JangadaNoLeader
         expr: etcd_server_has_leader{job=~".*jangada.*"} == 0
         for: 1m

@@ -4,6 +4,8 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'up{job="sound-jangada", instance="a"}', values: 1+0x30}
+      - {series: 'jangada_server_health{job="sound-jangada", instance="a", check="disk"}', values: 0+0x30}
+      - {series: 'jangada_server_health{job="sound-jangada", instance="a", check="pauses"}', values: 0+0x27 1 1 1}
       - {series: 'etcd_server_has_leader{job="sound-jangada", instance="a"}', values: 1+0x30}
       - {series: 'etcd_server_leader_changes_seen_total{job="sound-jangada", instance="a"}', values: 1+0x30}
       - {series: 'etcd_server_proposals_committed_total{job="sound-jangada", instance="a"}', values: 100+1000x30}
@@ -19,6 +21,8 @@ tests:
 
       - {series: 'up{job="jangada", instance="b"}', values: 1+0x30}
       - {series: 'up{job="jangada", instance="c"}', values: 0+0x30}
+      - {series: 'jangada_server_health{job="jangada", instance="b", check="disk"}', values: 2+0x30}
+      - {series: 'jangada_server_health{job="jangada", instance="b", check="certificates"}', values: 1+0x30}
       - {series: 'etcd_server_has_leader{job="jangada", instance="b"}', values: 0+0x30}
       - {series: 'etcd_server_leader_changes_seen_total{job="jangada", instance="b"}', values: 0+1x30}
       - {series: 'etcd_server_proposals_committed_total{job="jangada", instance="b"}', values: 0+1000x30}
@@ -37,6 +41,8 @@ tests:
         exp_samples:
           - {labels: '{job="jangada", alertname="JangadaMemberDown"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaNoMajority"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaHealthProblem"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaHealthWarning"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaNoLeader"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaManyElections"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaMemberLags"}', value: 1}
