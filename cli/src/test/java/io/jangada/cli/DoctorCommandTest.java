@@ -59,7 +59,10 @@ class DoctorCommandTest {
     @Test
     void aRunningMemberIsSoundAndHoldsItsDirectoryAndPorts() throws Exception {
         try (ServerHere server = new ServerHere(folder)) {
-            assertThat(server.output("doctor")).containsSubsequence("1 of 1 answer", "m1 leads",
+            String report = server.run("doctor").output();
+            assertThat(report.lines()).as("only this machine may be slow or full")
+                    .allMatch(line -> line.matches("(ok | |warning +(fsync|pauses|disk) ).*"));
+            assertThat(report).containsSubsequence("1 of 1 answer", "m1 leads",
                     "lag",
                     "space", "alarms", "versions", "all agree with this machine");
             assertThat(problems(doctorServer(server.flags())))

@@ -4,6 +4,7 @@ package io.jangada.cli.client;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -43,6 +44,12 @@ public final class ClientLoops implements AutoCloseable {
         ManagedChannel channel = prepared.build();
         channels.add(channel);
         return channel;
+    }
+
+    /** Prepares a TCP connection without gRPC. The caller closes it. */
+    Bootstrap bootstrap() {
+        return new Bootstrap().group(loops)
+                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class);
     }
 
     /** Runs the task on an event loop after the delay. */

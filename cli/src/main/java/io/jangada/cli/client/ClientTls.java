@@ -9,17 +9,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine.Option;
 
 /**
@@ -74,35 +71,20 @@ public final class ClientTls {
                 : NettyChannelBuilder.forTarget(HostLookup.target(address), credentials);
     }
 
-    /**
-     * Prepares a request over HTTP/1.1, without a proxy.
-     *
-     * @throws IOException if the endpoint is a Unix socket, or no URL
-     */
-    HttpURLConnection http(String endpoint, String path) throws IOException {
+    /** The endpoint for requests over HTTP/1.1; empty if it is a Unix socket, or has no host and port. */
+    Optional<HttpSource> http(String endpoint) {
         Matcher parts = ENDPOINT.matcher(endpoint);
         boolean hasScheme = parts.matches();
         String scheme = hasScheme ? parts.group(1) : "";
-        if (scheme.startsWith("unix")) {
-            throw new IOException("no HTTP over a Unix socket: " + endpoint);
-        }
-        URI url;
         try {
-            url = new URI((isEncrypted(scheme) ? "https://" : "http://")
-                    + (hasScheme ? parts.group(2) : endpoint)).resolve(path);
+            URI address = new URI("//" + (hasScheme ? parts.group(2) : endpoint));
+            return scheme.startsWith("unix") || address.getHost() == null || address.getPort() < 0
+                    ? Optional.empty()
+                    : Optional
+                            .of(new HttpSource(address, isEncrypted(scheme) ? sslContext() : null));
         } catch (URISyntaxException malformed) {
-            throw new IOException(malformed);
+            return Optional.empty();
         }
-        var request = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-        request.setInstanceFollowRedirects(false);
-        if (request instanceof HttpsURLConnection encrypted
-                && sslContext() instanceof JdkSslContext jdk) {
-            encrypted.setSSLSocketFactory(jdk.context().getSocketFactory());
-            if (takesEveryone) {
-                encrypted.setHostnameVerifier((host, session) -> takesEveryone);
-            }
-        }
-        return request;
     }
 
     /* gRPC's URI for a Unix socket. */

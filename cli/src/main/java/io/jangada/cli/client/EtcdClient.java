@@ -28,10 +28,6 @@ import io.jangada.api.etcd.StatusRequest;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -48,7 +44,6 @@ public final class EtcdClient implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token",
             Metadata.ASCII_STRING_MARSHALLER);
     private static final long RETRY_MILLIS = 200;
-    private static final int REPORT_BYTES_MAX = 1 << 20;
     private static final String AUTH_FAILED = "etcdserver: authentication failed, invalid user ID or password";
     private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
 
@@ -154,10 +149,11 @@ public final class EtcdClient implements AutoCloseable {
             return switch (plain(endpoint).getState(false)) {
                 case READY -> Optional.of(report(plain(endpoint), ReportService.LEVELS));
                 // A member that has never served keeps gRPC waiting, but answers HTTP/1.1.
-                case CONNECTING -> Optional.of(httpGet(endpoint, ReportService.PATH));
+                case CONNECTING -> connecting.tls().http(endpoint).flatMap(source -> source
+                        .get(ReportService.PATH, loops, connecting.dialTimeoutMillis()));
                 case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> Optional.empty();
             };
-        } catch (StatusRuntimeException | IOException ignored) {
+        } catch (StatusRuntimeException ignored) {
             return Optional.empty();
         }
     }
@@ -167,18 +163,6 @@ public final class EtcdClient implements AutoCloseable {
                 CallOptions.DEFAULT.withDeadlineAfter(connecting.requestTimeoutMillis(),
                         TimeUnit.MILLISECONDS),
                 Empty.getDefaultInstance()).getValue();
-    }
-
-    private String httpGet(String endpoint, String path) throws IOException {
-        HttpURLConnection request = connecting.tls().http(endpoint, path);
-        int timeoutMillis = Math.clamp(connecting.dialTimeoutMillis(), 1, Integer.MAX_VALUE);
-        request.setConnectTimeout(timeoutMillis);
-        request.setReadTimeout(timeoutMillis);
-        try (InputStream body = request.getInputStream()) {
-            return new String(body.readNBytes(REPORT_BYTES_MAX), StandardCharsets.UTF_8);
-        } finally {
-            request.disconnect();
-        }
     }
 
     /** Whether the connection to {@code endpoint} is ready for calls. */

@@ -66,7 +66,7 @@ public record ClusterChecks(Survey survey) {
         goodNews().stream().filter(one -> !checked.contains(one.check())).forEach(found::add);
         found.addAll(unjudged());
         return new Findings(found.stream().distinct().sorted(Comparator
-                .comparing(one -> ORDER.contains(one.check())
+                .comparingInt(one -> ORDER.contains(one.check())
                         ? ORDER.indexOf(one.check())
                         : ORDER.size()))
                 .toList());
@@ -168,6 +168,10 @@ public record ClusterChecks(Survey survey) {
     private Finding failedRead(long voters) {
         String fact = "a linearizable read fails: " + survey.refusal();
         long answering = survey.seen().stream().filter(one -> !one.status().getIsLearner()).count();
+        if (survey.seen().stream().anyMatch(one -> one.status().getLeader() == one.id())) {
+            return Finding.problem("quorum", fact,
+                    "There is a leader. Check its disk and its load, and try again.");
+        }
         if (answering <= voters / 2) {
             return Finding.problem("quorum",
                     fact + "; no majority: " + answering + " of the " + voters
@@ -175,11 +179,8 @@ public record ClusterChecks(Survey survey) {
                             + (voters / 2 + 1) + " are needed",
                     QuorumFacts.WAY_OUT);
         }
-        return survey.seen().stream().anyMatch(one -> one.status().getLeader() == one.id())
-                ? Finding.problem("quorum", fact,
-                        "There is a leader. Check its disk and its load, and try again.")
-                : Finding.problem("quorum", fact + "; no majority has elected a leader",
-                        QuorumFacts.WAY_OUT);
+        return Finding.problem("quorum", fact + "; no majority has elected a leader",
+                QuorumFacts.WAY_OUT);
     }
 
     static Finding evenVoters(long count) {
@@ -301,7 +302,7 @@ public record ClusterChecks(Survey survey) {
                 ? List.of()
                 : List.of(Finding.ok("scope",
                         "disks, peers, pauses and certificates of " + String.join(", ", names)
-                                + " are not checked: etcd and earlier releases do not tell them"));
+                                + " are not checked: no judgement came, as from etcd or an earlier release"));
     }
 
     /** The member's name; its ID if it has none yet. */

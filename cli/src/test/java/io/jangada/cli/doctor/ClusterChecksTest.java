@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.server.internal.health.Report;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +63,77 @@ class ClusterChecksTest {
         assertThat(faults(List.of(), "")).containsExactly("WARNING m3 does not answer: refused");
         assertThat(faults(List.of(), "timeout"))
                 .contains("PROBLEM a linearizable read fails: timeout");
+    }
+
+    private static List<Finding> report(List<Survey.Seen> seen, List<Member> members,
+            String refusal,
+            String writeRefusal) {
+        return new ClusterChecks(
+                new Survey(seen, Map.of(), members, refusal, writeRefusal, List.of())).findings()
+                .all();
+    }
+
+    @Test
+    void withoutAMajorityTheAdviceKeepsEveryDirectory() {
+        List<Survey.Seen> wiped = List.of(seen(status(2).setLeader(0), Duration.ZERO));
+        List<Member> unnamed = MEMBERS.stream().map(one -> one.toBuilder().clearName().build())
+                .toList();
+        for (List<Member> members : List.of(MEMBERS, unnamed)) {
+            List<Finding> found = report(wiped, members, "timeout", "");
+            assertThat(found).noneMatch(
+                    one -> one.advice().contains("remove") || one.advice().contains("empty"));
+            assertThat(found).filteredOn(one -> one.level() == Finding.Level.PROBLEM)
+                    .singleElement().satisfies(one -> {
+                        assertThat(one.fact()).endsWith(
+                                "no majority: 1 of the 3 voters answers, and 2 are needed");
+                        assertThat(one.advice()).contains("After the loss of a majority");
+                    });
+        }
+    }
+
+    @Test
+    void refusedWriteOfAnEarlierReleaseNamesTheDisk() {
+        assertThat(report(List.of(seen(status(1), Duration.ZERO)), MEMBERS.subList(0, 1), "",
+                "etcdserver: mvcc: database space exceeded"))
+                .anyMatch(
+                        one -> one.level() == Finding.Level.PROBLEM && one.check().equals("disk"));
+    }
+
+    private static Survey.Seen judging(StatusResponse.Builder status, String findings) {
+        return new Survey.Seen("url", status.build(), Optional.empty(),
+                Report.parse("{id: '%d', health: [%s], certificates: []}"
+                        .formatted(status.getHeader().getMemberId(), findings)));
+    }
+
+    @Test
+    void aMembersJudgementReplacesThatOfItsStatusAndCountsOnce() {
+        String newer = "{check: 'newer', level: 'warning', text: 'something', advice: 'act'}";
+        List<Finding> found = report(List.of(judging(status(1), newer), judging(status(2), newer),
+                judging(status(3).setDbSize(99).setRaftAppliedIndex(0), "")), MEMBERS, "", "");
+        assertThat(found).filteredOn(one -> one.level() != Finding.Level.OK)
+                .containsExactly(Finding.warning("newer", "something", "act"));
+        assertThat(found).extracting(Finding::check).contains("disk", "fsync")
+                .doesNotContain("scope");
+    }
+
+    @Test
+    void disksAreNotCalledSoundWhileAMemberDoesNotTell() {
+        List<Finding> found = report(
+                List.of(judging(status(1), ""), judging(status(2), ""),
+                        seen(status(3), Duration.ZERO)),
+                MEMBERS, "", "");
+        assertThat(found).extracting(Finding::check).doesNotContain("disk", "fsync");
+        assertThat(found.getLast().fact()).contains("of m3 are not checked");
+        assertThat(new Findings(found).exitCode()).isZero();
+    }
+
+    @Test
+    void alarmsComeFromTheStatusToo() {
+        assertThat(Surveyor.alarms(status(1).addErrors("etcdserver: no leader")
+                .addErrors("memberID:18446744073709551615 alarm:NOSPACE ")
+                .addErrors("alarm:CORRUPT ").build()))
+                .extracting(alarm -> alarm.getAlarm() + " " + alarm.getMemberID())
+                .containsExactly("NOSPACE -1", "CORRUPT 0");
     }
 
     @Test
