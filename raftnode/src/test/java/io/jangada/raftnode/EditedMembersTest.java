@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,5 +67,10 @@ class EditedMembersTest {
             cluster.loops.runFor(WHILE);
             assertThat(lines.beginningWith("there are two groups of this number")).hasSize(1);
         }
+        long heardNanos = GroupCondition.of(cluster.node(1)::addObserver).rivalNanos()
+                .orElseThrow();
+        assertThat(Duration.ofNanos(cluster.loops.clock().nanos() - heardNanos))
+                .as("the member goes on hearing the other leader")
+                .isLessThan(Duration.ofSeconds(1));
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
@@ -361,6 +362,9 @@ class RejoinTest {
             assertThat(lines.beginningWith("nobody can be elected any more"))
                     .hasSizeBetween(1, 3);
         }
+        assertThat(cluster.running.keySet())
+                .map(id -> GroupCondition.of(cluster.node(id)::addObserver))
+                .anyMatch(GroupCondition::isUnelectable).anyMatch(GroupCondition::hasLostData);
         assertThat(cluster.leader()).isZero();
     }
 

@@ -111,7 +111,8 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "The leader repairs it. Keep the other members running, and keep their directories."));
             case LEFT_BEHIND -> Optional.of(Finding.problem(Check.VOTE,
                     name + " votes alone in a group that has others: its directory was empty or old",
-                    "Start the other members. It joins them by itself, and loses the writes that it has accepted alone."));
+                    "Start the other members. If they are a majority, it joins them by itself, and loses the writes that it has accepted alone. "
+                            + IF_LOST));
         };
     }
 
