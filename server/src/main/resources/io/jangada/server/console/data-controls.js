@@ -10,6 +10,12 @@ import {number} from "./figures.js";
 const keyBytesShown = 1024;
 
 /**
+ * Whether the page itself has ended the work that threw `error`.
+ * @param {unknown} error
+ */
+export const isAbort = error => error instanceof DOMException && error.name === "AbortError";
+
+/**
  * Runs `action`, and shows in `problem` why it failed.
  * @param {Element} problem
  * @param {() => Promise<unknown>} action
@@ -19,7 +25,7 @@ export async function attempt(problem, action) {
   try {
     await action();
   } catch (error) {
-    if (!(error instanceof DOMException && error.name === "AbortError")) {
+    if (!isAbort(error)) {
       say(problem, reason(error));
     }
   }

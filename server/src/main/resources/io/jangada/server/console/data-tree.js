@@ -1,10 +1,9 @@
 // The keys as a tree by "/". It reads only the folders that are open, and only a sample of each folder's keys.
-import {reason} from "./api.js";
 import {alertLine, attempt, button, counted, keyName, keyText, latest} from "./data-controls.js";
 import {onlyKey, prefixed, within} from "./data-ranges.js";
-import {bytesOf, children, count, firstKeys, scan} from "./data-store.js";
-import {fill, h, say} from "./dom.js";
-import {number, size} from "./figures.js";
+import {sizeCells} from "./data-sizes.js";
+import {children, count} from "./data-store.js";
+import {fill, h} from "./dom.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
 /** @import {Range} from "./data-ranges.js" */
@@ -14,88 +13,10 @@ import {number, size} from "./figures.js";
 const rowsAtOnce = 50;
 /** A folder that is alone on its level opens by itself, down to this depth. */
 const openedDepthMax = 8;
-const sampleBytes = 256 << 10;
 /** After the samples of one step have read so much, the remaining rows get a size only on request. */
 const stepBytesMax = 16 << 20;
 /** A browser has six connections to a member, and the rest of the page needs some. */
 const samplesAtOnce = 2;
-
-/**
- * The number of keys in `ranges` and their size, as two cells. Unless all keys were read, the size is marked as an estimate.
- * @param {Range[]} ranges
- * @param {AbortSignal} signal
- */
-function figures(ranges, signal) {
-  const keys = h("span", {class: "count"}), bytes = h("span", {class: "size"}, "…"), measuring = latest();
-  /** @type {number | undefined} */
-  let total;
-
-  /** @param {boolean} isWhole whether to read all keys, or a sample */
-  async function measure(isWhole) {
-    let keysRead = 0, bytesRead = 0;
-    for await (const {found, isLast} of scan(ranges, "values", AbortSignal.any([signal, measuring.begin()]))) {
-      keysRead += found.length;
-      bytesRead += bytesOf(found);
-      if (isLast) {
-        say(keys, number(keysRead));
-        fill(bytes, size(bytesRead));
-      } else if (isWhole || keysRead >= firstKeys || bytesRead >= sampleBytes) {
-        const all = await countKeys();
-        offer(keysRead > 0 ? `about ${size(bytesRead / keysRead * all)}` : "", `from ${counted(keysRead, "key")}`, isWhole);
-        if (!isWhole) {
-          break;
-        }
-      }
-    }
-    return bytesRead;
-  }
-
-  async function countKeys() {
-    total ??= await count(ranges);
-    say(keys, number(total));
-    return total;
-  }
-
-  const shown = h("span"), basis = h("span");
-  const action = button("Measure", () => {
-    if (action.textContent === "Stop") {
-      measuring.stop();
-      say(action, "Measure");
-    } else {
-      say(action, "Stop");
-      measure(true).catch(fail);
-    }
-  }, {class: "link"});
-
-  /**
-   * @param {string} estimate
-   * @param {string} note
-   * @param {boolean} isMeasuring
-   */
-  function offer(estimate, note, isMeasuring) {
-    say(shown, estimate);
-    say(basis, note);
-    say(action, isMeasuring ? "Stop" : "Measure");
-    if (!shown.parentNode) {
-      fill(bytes, shown, h("small", null, basis, " ", action));
-    }
-  }
-
-  /** @param {unknown} error */
-  function fail(error) {
-    if (!(error instanceof DOMException)) {
-      offer("unknown", reason(error), false);
-    }
-    return 0;
-  }
-
-  return {
-    keys,
-    bytes,
-    sample: () => measure(false).catch(fail),
-    skip: () => countKeys().then(() => offer("", "not read", false)).catch(fail),
-  };
-}
 
 /**
  * @param {Range[]} readable
@@ -150,10 +71,10 @@ export function tree(readable, open) {
    */
   async function row({path, isFolder}, name, isAlone, place) {
     const {signal, budget} = place;
-    const cells = figures(within(readable, isFolder ? prefixed(path) : onlyKey(path)), signal);
+    const cells = sizeCells(within(readable, isFolder ? prefixed(path) : onlyKey(path)), signal);
     lanes.push(Promise.resolve(lanes.shift()).then(async () => {
       const read = signal.aborted ? 0 : await (budget.bytes > 0 ? cells.sample() : cells.skip());
-      budget.bytes -= read ?? 0;
+      budget.bytes -= read;
     }));
     const link = button(keyText(name || path), () => isFolder ? toggle() : open(path), {class: isFolder ? "folder" : "link", title: keyName(path)});
     const below = h("div", {class: "inside"}), opening = latest();
