@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +50,17 @@ class DemoConsoleIT {
     @AfterAll
     static void stop() {
         demo.close();
+    }
+
+    /** A test that has failed must not fail the next one. */
+    @AfterEach
+    void undoHarm() throws Exception {
+        List<String> states = demo.states();
+        for (String name : NAMES) {
+            if (!states.get(NAMES.indexOf(name)).equals("running")) {
+                demo.act(name, "restart");
+            }
+        }
     }
 
     @BeforeEach
@@ -124,7 +136,7 @@ class DemoConsoleIT {
         String keys = "{\"key\":\"" + base64("demo/trickle/") + "\",\"range_end\":\""
                 + base64("demo/trickle0") + "\"}";
         try (var events = new BufferedReader(new InputStreamReader(demo.http()
-                .send(demo.request("/v3/watch")
+                .send(demo.request("/console/v3/watch")
                         .POST(BodyPublishers.ofString("{\"create_request\":" + keys + "}")).build(),
                         BodyHandlers.ofInputStream())
                 .body(), StandardCharsets.UTF_8))) {
@@ -149,15 +161,16 @@ class DemoConsoleIT {
         assertThat(status.get(90, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
     }
 
-    /** The others elect only if the leader's messages stop. The leader learns nothing only if theirs stop. */
     @Test
-    void leaderThatIsCutOffHearsNothingAndServesItsClients() throws Exception {
+    void nothingPassesFromOrToALeaderThatIsCutOff() throws Exception {
         String victim = leader();
         String other = NAMES.get((NAMES.indexOf(victim) + 1) % NAMES.size());
         demo.act(victim, "cut-off");
+        assertThat(tryPut(victim, "from the victim")).isFalse();
         showsAnotherThan(victim);
 
         put(other, "during the cut");
+        assertThat(has(other, "from the victim")).isFalse();
         await(victim + " steps down", () -> !status(victim).has("leader"));
         assertThat(status(victim).get("raftTerm").getAsLong())
                 .isLessThan(status(other).get("raftTerm").getAsLong());
@@ -230,10 +243,13 @@ class DemoConsoleIT {
 
     /** Repeats the put until it succeeds: an election may be under way. */
     private static void put(String member, String key) throws Exception {
-        await(member + " accepts a put", () -> demo.send(demo.request(at(member) + "/v3/kv/put")
-                .header("Grpc-Timeout", "1S")
+        await(member + " accepts a put", () -> tryPut(member, key));
+    }
+
+    private static boolean tryPut(String member, String key) throws Exception {
+        return demo.send(demo.request(at(member) + "/v3/kv/put").header("Grpc-Timeout", "1S")
                 .POST(BodyPublishers.ofString("{\"key\":\"" + base64(key) + "\"}")))
-                .statusCode() == 200);
+                .statusCode() == 200;
     }
 
     /** Whether the member's own data has the key. */

@@ -24,8 +24,9 @@ import java.util.regex.Pattern;
 
 /** The process of {@code jangada demo}, and requests to its console. For the test's thread. */
 final class RunningDemo implements AutoCloseable {
-    private static final Pattern READY = Pattern
-            .compile("serves at (\\S+)\\. .*?(http://\\S+/console)\\s", Pattern.DOTALL);
+    private static final String READY = "Ctrl-C stops all three";
+    private static final Pattern ENDPOINTS = Pattern.compile("serves at (\\S+)\\.\\s");
+    private static final Pattern PAGE = Pattern.compile("(http://\\S+/console)");
     private static final int PATIENCE_SECONDS = 90;
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
@@ -46,8 +47,8 @@ final class RunningDemo implements AutoCloseable {
                 "demo", "--data-dir", folder.resolve("demo").toString()).redirectErrorStream(true)
                 .redirectOutput(output.toFile()).start(), output);
         try {
-            await("the demo serves", () -> !demo.isAlive() || READY.matcher(demo.output()).find());
-            assertThat(demo.output()).containsPattern(READY);
+            await("the demo serves", () -> !demo.isAlive() || demo.output().contains(READY));
+            assertThat(demo.output()).contains(READY);
             return demo;
         } catch (Exception | AssertionError failed) {
             demo.close();
@@ -76,18 +77,18 @@ final class RunningDemo implements AutoCloseable {
 
     /** The members' client endpoints that the demo has printed: those of m1, m2 and m3. */
     List<String> endpoints() throws IOException {
-        return List.of(printed(1).split(","));
+        return List.of(printed(ENDPOINTS).split(","));
     }
 
     /** The URL that the demo has printed. */
     URI page() throws IOException {
-        return URI.create(printed(2));
+        return URI.create(printed(PAGE));
     }
 
-    private String printed(int group) throws IOException {
-        Matcher found = READY.matcher(output());
+    private String printed(Pattern what) throws IOException {
+        Matcher found = what.matcher(output());
         assertThat(found.find()).isTrue();
-        return found.group(group);
+        return found.group(1);
     }
 
     List<ProcessHandle> memberProcesses() {

@@ -10,7 +10,6 @@ import io.jangada.cli.demo.StatusTable.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Help.Ansi;
 
@@ -80,20 +79,20 @@ public final class Demo {
 
     private Row ask(EtcdClient client, Member member) {
         if (!member.state().isAlive() || member.state() == State.FROZEN) {
-            return new Row(member, Optional.empty(), false);
+            return new Row(member, null, false);
         }
         try {
             StatusResponse status = client.maintenance(member.setup().clientEndpoint())
                     .status(StatusRequest.getDefaultInstance());
             members.answered(member);
-            return new Row(member, Optional.of(status), false);
+            return new Row(member, status, false);
         } catch (StatusRuntimeException failed) {
             // etcd's code for "user name is empty".
             boolean needsUser = failed.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
             if (needsUser) {
                 members.answered(member);
             }
-            return new Row(member, Optional.empty(), needsUser);
+            return new Row(member, null, needsUser);
         }
     }
 

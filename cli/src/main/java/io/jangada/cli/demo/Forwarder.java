@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the page's requests to the member that the console shows, and that member's answers back, part by part. When the console turns to
@@ -109,7 +110,7 @@ final class Forwarder {
     private final class Call extends SimpleChannelInboundHandler<HttpObject> {
         private final Exchange exchange;
         private final Member member;
-        private Runnable disconnect = () -> {};
+        private @Nullable Channel toMember;
         private boolean isSent;
         private boolean isAnswering;
 
@@ -125,20 +126,20 @@ final class Forwarder {
             ChannelFuture connected = isAbout(exchange)
                     ? sockets.connect(port, codec, new HttpObjectAggregator(ABOUT_BYTES_MAX), this)
                     : sockets.connect(port, codec, this);
-            Channel toMember = connected.channel();
-            disconnect = toMember::close;
+            Channel channel = connected.channel();
+            toMember = channel;
             exchange.channel().closeFuture().addListener(ignored -> end());
             exchange.channel().pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelWritabilityChanged(ChannelHandlerContext context) {
-                    toMember.config().setAutoRead(context.channel().isWritable());
+                    channel.config().setAutoRead(context.channel().isWritable());
                     context.fireChannelWritabilityChanged();
                 }
             });
             connected.addListener(result -> {
                 if (result.isSuccess()) {
                     isSent = true;
-                    var ignored = toMember.writeAndFlush(request());
+                    var ignored = channel.writeAndFlush(request());
                 } else {
                     giveUp();
                 }
@@ -225,7 +226,9 @@ final class Forwarder {
 
         private void end() {
             open.remove(this);
-            disconnect.run();
+            if (toMember != null) {
+                var ignored = toMember.close();
+            }
         }
     }
 }

@@ -4,8 +4,8 @@ package io.jangada.cli.demo;
 import io.jangada.api.etcd.StatusResponse;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The table of the members on standard output. A terminal shows it in place; other outputs get a new one if it has changed. For one thread. */
 final class StatusTable {
@@ -18,12 +18,12 @@ final class StatusTable {
     /**
      * What a member has said about itself.
      *
-     * @param status empty if it has not told its status
+     * @param status null if it has not told its status
      * @param needsUser it has refused to tell, because the cluster has users
      */
-    record Row(Member member, Optional<StatusResponse> status, boolean needsUser) {
+    record Row(Member member, @Nullable StatusResponse status, boolean needsUser) {
         boolean serves() {
-            return needsUser || status.filter(answer -> answer.getLeader() != 0).isPresent();
+            return needsUser || (status != null && status.getLeader() != 0);
         }
     }
 
@@ -50,13 +50,13 @@ final class StatusTable {
         Member member = row.member();
         String start = String.format(Locale.ROOT, "  %-6s %-18s %-8d", member.name(),
                 member.setup().clientEndpoint(), member.process().pid());
-        if (row.status().isEmpty()) {
+        StatusResponse status = row.status();
+        if (status == null) {
             return String.format(Locale.ROOT, "%s %-10s%n", start,
                     row.needsUser()
                             ? "needs user"
                             : member.state().isAlive() ? "no answer" : "down");
         }
-        StatusResponse status = row.status().get();
         boolean leads = status.getLeader() == status.getHeader().getMemberId();
         String role = leads ? "leader" : status.getLeader() == 0 ? "no leader" : "follower";
         return String.format(Locale.ROOT, "%s %-10s %6d %12d %12d%n", start, role,

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import io.jangada.server.internal.ConsoleHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
@@ -31,10 +31,6 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
     private static final String API = "api/";
     private static final String V3 = "v3/";
     private static final Set<String> OWN_SITE = Set.of("", ConsoleUsers.OWN_PAGE, "none");
-    /** No script or style but our files, and none that is made from text. */
-    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
-            + " img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none';"
-            + " frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     @Override
     public void handle(HttpExchange exchange) {
@@ -43,7 +39,7 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
             others.handle(exchange);
             return;
         }
-        protect(exchange.addedHeaders());
+        ConsoleHeaders.protect(exchange.addedHeaders());
         String name = path.substring(Math.min(path.length(), PATH.length() + 1));
         if (name.startsWith(V3)) {
             call(exchange, name.substring(V3.length()));
@@ -59,17 +55,6 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
                     file -> exchange.send(HttpResponseStatus.OK, file.type(), file.content()),
                     () -> HttpRoutes.notFound(exchange));
         }
-    }
-
-    private static void protect(HttpHeaders answer) {
-        answer.clear() // Of --cors.
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY)
-                .set("Cross-Origin-Resource-Policy", "same-origin")
-                .set("Cross-Origin-Opener-Policy", "same-origin")
-                .set("Referrer-Policy", "no-referrer")
-                .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
-                .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
     }
 
     /** Whether no browser attributes the request to another site. If one does, answers with {@code 403}. */

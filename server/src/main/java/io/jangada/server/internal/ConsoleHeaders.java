@@ -24,5 +24,4 @@ public final class ConsoleHeaders {
                 .set(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
     }
-
 }
