@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ReportTest {
+class HealthReportTest {
     private static Report troubled() {
         Observed member = new Observed();
         member.peers = List.of(new PeerFacts("m2", "refused by 10.0.0.2", 3));
