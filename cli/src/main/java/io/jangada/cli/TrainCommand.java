@@ -110,6 +110,9 @@ final class TrainCommand implements Callable<Integer> {
                 tlsEndpoint, keyFolder.toString())
                 .inheritIO();
         commands.environment().put("JANGADA_ENDPOINTS", String.join(",", endpoints));
+        // The recording JVM is slow, and the building machine may be busy.
+        commands.environment().put("JANGADA_COMMAND_TIMEOUT", "5m");
+        commands.environment().put("JANGADA_DIAL_TIMEOUT", "5m");
         int exitCode = commands.start().waitFor();
         if (exitCode != 0) {
             throw new IllegalStateException("client commands ended with " + exitCode);
