@@ -349,7 +349,7 @@ final class RaftLog {
         return unstable.snapshot().isEmpty() ? storage.snapshot() : unstable.snapshot();
     }
 
-    private LogPositions positions() {
+    LogPositions positions() {
         return new LogPositions(committed, applied, applying, unstable.offset(),
                 unstable.offsetInProgress(), unstable.count());
     }

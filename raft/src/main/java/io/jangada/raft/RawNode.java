@@ -425,6 +425,16 @@ public final class RawNode {
         return raft.term();
     }
 
+    /** The term of the entry at {@code index}, stable or not; 0 if the log does not know it. */
+    public long termAt(long index) {
+        return raft.log().termOrZero(index);
+    }
+
+    /** The watermarks of the log. */
+    public LogPositions logPositions() {
+        return raft.log().positions();
+    }
+
     /** Whether the caller writes through {@link Ready#storageAppend}, and need not advance. */
     public boolean asyncStorageWrites() {
         return async;

@@ -37,6 +37,10 @@ final class Mailbox {
     private int ticks;
     private int proposalCount;
     private long proposalBytes;
+    private int advanceCount;
+    private long proposalsEver;
+    private long messagesEver;
+    private long advancesEver;
     private long droppedMessages;
     private long droppedTicks;
     private boolean scheduled;
@@ -55,6 +59,7 @@ final class Mailbox {
             return Put.FULL;
         }
         messages.add(message);
+        messagesEver++;
         return wake();
     }
 
@@ -73,6 +78,15 @@ final class Mailbox {
         return wake();
     }
 
+    /** Adds a request that reports the end of work from a Ready. */
+    synchronized Put putAdvance(Request request) {
+        if (!stopped) {
+            advanceCount++;
+            advancesEver++;
+        }
+        return put(request);
+    }
+
     synchronized Put put(Proposal proposal) {
         if (stopped) {
             return Put.STOPPED;
@@ -85,6 +99,7 @@ final class Mailbox {
             return Put.FULL;
         }
         proposalCount++;
+        proposalsEver++;
         proposalBytes += proposal.bytes();
         proposals.add(proposal);
         return wake();
@@ -119,6 +134,7 @@ final class Mailbox {
         messages.clear();
         batch.requests.addAll(requests);
         requests.clear();
+        advanceCount = 0;
         held.addAll(proposals);
         proposals.clear();
         batch.ticks += ticks;
@@ -151,6 +167,12 @@ final class Mailbox {
 
     synchronized boolean isStopped() {
         return stopped;
+    }
+
+    synchronized Channels channels() {
+        return new Channels(new Channels.Channel(proposalsEver, proposalCount),
+                new Channels.Channel(messagesEver, messages.size()),
+                new Channels.Channel(advancesEver, advanceCount));
     }
 
     synchronized long droppedMessages() {

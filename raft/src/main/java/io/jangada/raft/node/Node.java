@@ -175,7 +175,10 @@ public final class Node {
 
     /** Queues an event from this process. It is only dropped after {@link #stop}. */
     public void step(LocalEvent event) {
-        submit(Request.certain(core -> core.step(event), ignored -> {}));
+        Request request = Request.certain(core -> core.step(event), ignored -> {});
+        boolean advances = event instanceof LocalEvent.StorageAppended
+                || event instanceof LocalEvent.StorageApplied;
+        wakeIfNeeded(advances ? mailbox.putAdvance(request) : mailbox.put(request));
     }
 
     /** Queues a tick. If too many wait, it is dropped and counted. */
@@ -304,10 +307,10 @@ public final class Node {
      * In synchronous mode, reports that the last Ready is finished, so that the next one may come.
      */
     public void advance() {
-        submit(Request.certain(core -> {
+        wakeIfNeeded(mailbox.putAdvance(Request.certain(core -> {
             core.advance();
             slotTaken = false;
-        }, ignored -> {}));
+        }, ignored -> {})));
     }
 
     private void submit(Request request) {
@@ -323,6 +326,11 @@ public final class Node {
     /** The status after the last run of the loop. */
     public BasicStatus status() {
         return status;
+    }
+
+    /** The traffic in the node's queues. */
+    public Channels channels() {
+        return mailbox.channels();
     }
 
     /** The number of peers' messages that were dropped because too many waited. */

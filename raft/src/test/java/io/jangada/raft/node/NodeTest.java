@@ -133,6 +133,30 @@ final class NodeTest {
     }
 
     @Test
+    void channelsCountWhatEntersAndWhatWaits() {
+        Node node = node(NodeLimits.DEFAULT, true);
+        node.propose(Bytes.utf8("a"), outcomes::add);
+        node.step(new Message.HeartbeatResponse(2, 1, 0, 0));
+        assertThat(node.channels()).isEqualTo(new Channels(new Channels.Channel(1, 1),
+                new Channels.Channel(1, 1), new Channels.Channel(0, 0)));
+
+        runLoop();
+        assertThat(node.channels().recvc()).isEqualTo(new Channels.Channel(1, 0));
+        assertThat(node.channels().propc().waitingCount()).as("without a leader").isOne();
+
+        node.campaign();
+        settle(node);
+        assertThat(node.channels().propc()).isEqualTo(new Channels.Channel(1, 0));
+        long advances = node.channels().advancec().count();
+        node.propose(Bytes.utf8("b"), outcomes::add);
+        runLoop();
+        save(node, readies.removeFirst().storageAppend().orElseThrow());
+        assertThat(node.channels().advancec()).isEqualTo(new Channels.Channel(advances + 1, 1));
+        settle(node);
+        assertThat(node.channels().advancec()).isEqualTo(new Channels.Channel(advances + 2, 0));
+    }
+
+    @Test
     void waitingProposalsBecomeOneAppend() {
         Node node = leader(NodeLimits.DEFAULT);
         for (int i = 0; i < 100; i++) {
