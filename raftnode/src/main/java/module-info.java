@@ -13,6 +13,7 @@ module io.jangada.raftnode {
 
     exports io.jangada.raftnode;
 
-    // No API. The server needs it, and has no module name to which it could be limited.
+    // No API. The server needs them, and has no module name to which they could be limited.
     exports io.jangada.raftnode.internal;
+    exports io.jangada.raftnode.trace.internal;
 }

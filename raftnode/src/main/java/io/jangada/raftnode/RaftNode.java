@@ -16,6 +16,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raft.node.Channels;
 import io.jangada.raft.node.Node;
 import io.jangada.raft.node.NodeLimits;
 import io.jangada.raft.node.ReadyHandler;
@@ -57,7 +58,9 @@ import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.SessionClock;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.trace.Inspection;
 import io.jangada.raftnode.trace.Timeline;
+import io.jangada.raftnode.trace.internal.Inside;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -417,9 +420,16 @@ public final class RaftNode<R> {
     public void addObserver(RaftObserver observer) {
         requireNonNull(observer, "observer");
         if (observer instanceof GroupReader reader) {
-            reader.reads(votingGroup);
+            reader.reads(votingGroup, this::inside);
         }
         front.execute(() -> parts.standing().add(observer));
+    }
+
+    /** Any thread. */
+    private CompletableFuture<Inside> inside() {
+        Channels channels = node.channels();
+        return CompletableFuture.supplyAsync(() -> new Inspection(parts.timeline(), core).inside(
+                channels, log.firstIndex(), log.durableStateIndex(), log.openCount()), front);
     }
 
     /** Stops the group on this member. Open calls end as unknown or refused. The data stays. */
@@ -496,6 +506,7 @@ public final class RaftNode<R> {
      * </ol>
      */
     private void handle(Ready ready) {
+        parts.timeline().ready(ready, core.term());
         if (!ready.hardState().isEmpty()) {
             parts.standing().term(ready.hardState().term());
         }

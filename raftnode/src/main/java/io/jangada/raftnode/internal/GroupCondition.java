@@ -6,27 +6,40 @@ import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.recovery.GroupReader;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.trace.internal.Inside;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The troubles of a running group that its status does not show. It only reads what the group keeps anyway. Thread-safe; never blocks. */
+/** What the status of a running group does not show: its troubles, and its inside. It only reads what the group keeps anyway. Thread-safe; never blocks. */
 public final class GroupCondition {
     private final VotingGroup group;
     private final Standing standing;
+    private final Supplier<CompletableFuture<Inside>> insides;
 
-    private GroupCondition(VotingGroup group) {
+    private GroupCondition(VotingGroup group, Supplier<CompletableFuture<Inside>> insides) {
+        this.insides = insides;
         this.group = group;
         this.standing = group.parts().standing();
     }
 
     /** The condition of a group; {@code addObserver} is that method of its {@code RaftNode}. */
     public static GroupCondition of(Consumer<RaftObserver> addObserver) {
-        List<VotingGroup> read = new ArrayList<>();
-        GroupReader reader = read::add;
+        List<GroupCondition> read = new ArrayList<>();
+        GroupReader reader = (group, insides) -> read.add(new GroupCondition(group, insides));
         addObserver.accept(reader);
-        return new GroupCondition(read.getFirst());
+        return read.getFirst();
+    }
+
+    /**
+     * The inside of the group now, even if it has stopped. The node loop completes the future. Unless the host is tracing, it has no Readys,
+     * messages and elections.
+     */
+    public CompletableFuture<Inside> inside() {
+        return insides.get();
     }
 
     /** Whether the log or the state waits for room on the disk. */

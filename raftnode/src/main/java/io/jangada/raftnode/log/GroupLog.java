@@ -48,6 +48,8 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
     private long snapshotIndex;
+    /** The index up to which the state machine's state is durable. */
+    private long durableStateIndex;
     /** Written by the node loop, read by any thread. */
     private volatile long firstIndex;
 
@@ -59,6 +61,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         compaction = new Compaction(parts, node, this::cut);
         parts.storage().pages().readWith(new PageReader(parts, node, compaction::force)::read);
         parts.storage().place().wakeWith(node::entriesLoaded);
+        durableStateIndex = applier.index();
         moveFirstIndex();
     }
 
@@ -74,6 +77,16 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     /** The first index that the log still has; any thread. */
     public long firstIndex() {
         return firstIndex;
+    }
+
+    /** The index up to which the state machine's state is durable. */
+    public long durableStateIndex() {
+        return durableStateIndex;
+    }
+
+    /** The number of submitted appends that are not done. */
+    public int openCount() {
+        return openCount;
     }
 
     /**
@@ -184,6 +197,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             } catch (SnapshotOutOfDateException e) {
                 throw new IllegalStateException("the core accepted an old snapshot", e);
             }
+            durableStateIndex = append.snapshot().index();
             moveFirstIndex();
         }
         if (!append.hardState().isEmpty()) {
@@ -229,6 +243,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     public void durable(AppliedState at, Runnable cut) {
         CompletableFuture<?> unusedEnd = node.fullStatus()
                 .thenAccept(core -> parts.nodeLoop().execute(() -> {
+                    durableStateIndex = Math.max(durableStateIndex, at.index());
                     compaction.durable(at, core.progress());
                     cut.run();
                     parts.standing().tell(one -> one.snapshotTaken(at));

@@ -60,6 +60,7 @@ public final class Inbox {
 
     /** Takes a message from a peer. Returns false if it is dropped. */
     public boolean receive(Message message) {
+        parts.timeline().received(message);
         outbox.received(message);
         if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
                 && parts.host().writer().waitingBytes() > WAITING_BYTES_MAX) {
@@ -104,7 +105,12 @@ public final class Inbox {
 
     /** Notes that the process of {@code peer} has ended. If it led, this member looks for a successor. */
     public void gone(long peer) {
-        parts.nodeLoop().execute(() -> lost.gone(peer));
+        parts.nodeLoop().execute(() -> {
+            lost.gone(peer);
+            if (peer == parts.standing().leader()) {
+                parts.timeline().leaderGone(peer);
+            }
+        });
         node.reportGone(peer, FirstElection.precedence(parts.config().group()));
     }
 
@@ -126,6 +132,7 @@ public final class Inbox {
                 || votingGroup.votingRight().isOnItsOwn()) {
             return Optional.empty();
         }
+        parts.timeline().received(header);
         if (header.snapshot().index() <= applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the
             // snapshot again.

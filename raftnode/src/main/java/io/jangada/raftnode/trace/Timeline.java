@@ -2,12 +2,14 @@
 package io.jangada.raftnode.trace;
 
 import io.jangada.raft.RaftTracer;
+import io.jangada.raft.Ready;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.TraceStep;
 import io.jangada.raftnode.TraceStep.Kind;
+import io.jangada.raftnode.trace.internal.ElectionStep;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +19,8 @@ import java.util.Optional;
  * The steps of a group's latest proposals and reads. Requests carry no trace data. Instead, each step records the index that it has
  * reached, and a caller looks up the steps of one entry afterwards. So a traced request takes the same path as any other, and you can
  * look up a request after it has turned out to be slow.
+ *
+ * <p>For {@link Inspection}, it also records the Readys, the messages, and the steps of elections.
  *
  * <p>If tracing is off, a mark costs one branch. Thread-safe: each loop has its own {@link Track}.
  */
@@ -31,6 +35,9 @@ public final class Timeline {
     private final Track node;
     private final Track wal;
     private final Track apply;
+    private final Readys readys;
+    private final MessageCounts messages = new MessageCounts();
+    private final Elections elections;
 
     /** The timeline of a group on the member {@code self}. Unless it is {@code on}, it stays empty. */
     public Timeline(boolean on, long self, Clock clock) {
@@ -40,18 +47,46 @@ public final class Timeline {
         node = new Track(clock, places);
         wal = new Track(clock, places);
         apply = new Track(clock, places);
+        readys = new Readys(clock);
+        elections = new Elections(clock);
+    }
+
+    /** {@code message} has arrived; any thread. */
+    public void received(Message message) {
+        if (on) {
+            messages.received(message);
+        }
     }
 
     // Marks of the node loop.
 
     /** A tracer that passes the core's events to {@code refusals} and records them here. */
     public RaftTracer tracer(RaftTracer refusals) {
-        return on ? new CoreEvents(refusals, self, node) : refusals;
+        return on ? new CoreEvents(refusals, self, node, elections) : refusals;
+    }
+
+    /** Node has handed out {@code ready}, in the term {@code term}. */
+    public void ready(Ready ready, long term) {
+        if (on) {
+            readys.add(ready);
+            long leader = ready.softState().isPresent() ? ready.softState().get().leader() : 0;
+            if (leader != 0 && leader != self) {
+                elections.add(ElectionStep.Kind.FOLLOWS, leader, term);
+            }
+        }
+    }
+
+    /** The process of the leader {@code peer} has ended. */
+    public void leaderGone(long peer) {
+        if (on) {
+            elections.add(ElectionStep.Kind.LEADER_GONE, peer, 0);
+        }
     }
 
     /** {@code message} leaves. */
     public void sent(Message message) {
         if (on) {
+            messages.sent(message);
             markSent(message);
         }
     }
@@ -107,6 +142,18 @@ public final class Timeline {
         if (on) {
             apply.mark(Kind.APPLIED, self, index);
         }
+    }
+
+    Readys readys() {
+        return readys;
+    }
+
+    MessageCounts messages() {
+        return messages;
+    }
+
+    Elections elections() {
+        return elections;
     }
 
     // Look-ups. Any thread.
