@@ -49,6 +49,21 @@ class TraceCommandTest {
     }
 
     @Test
+    void showTheErrorOfARequestThatFailed() {
+        String error = "NOT_FOUND: etcdserver: requested lease not found";
+
+        assertThat(server.run("trace", "put", "a", "b", "--lease=1234").output())
+                .containsSubsequence("answered", "failed with " + error);
+        // The member keeps one timeline of a slow request in 100 ms, and `trace slow` is such a request.
+        while (!run("trace", "slow").contains("lease:")) {
+            assertThat(server.run("put", "a", "b", "--lease=1234").exitCode()).isOne();
+        }
+        assertThat(run("trace", "slow")).contains("failed with " + error);
+        assertThat(run("trace", "slow", "-w", "json")).contains("\"error\":\"" + error);
+        assertThat(run("trace", "put", "a", "b")).doesNotContain("failed");
+    }
+
+    @Test
     void showOthersOnlyTheirOwnRequests() {
         run("put", "a", "b");
         run("user", "add", "root:r");

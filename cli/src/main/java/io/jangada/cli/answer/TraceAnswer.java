@@ -5,6 +5,7 @@ import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
 import io.jangada.server.trace.Trace;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,9 +14,9 @@ import java.util.Map;
 /**
  * The timeline of a request: a line for each step, with the microseconds since the member received the request.
  *
- * @param trace of the request
+ * @param ended the timeline, and the error of the request
  */
-public record TraceAnswer(Trace trace) implements Answer {
+public record TraceAnswer(EndedTrace ended) implements Answer {
     private static final double NANOS_PER_MICRO = 1_000;
     /** The steps whose member is the other one. */
     private static final Map<String, String> WITH_ANOTHER = Map.of("forwarded", "forwarded to",
@@ -24,6 +25,7 @@ public record TraceAnswer(Trace trace) implements Answer {
 
     @Override
     public void simple(Lines lines) {
+        Trace trace = ended.trace();
         lines.line(trace.request() + " " + trace.content());
         lines.line("took " + GoText.duration(trace.tookNanos()) + ", begun " + trace.begun()
                 + (trace.user().isEmpty() ? "" : ", user " + trace.user()));
@@ -34,6 +36,9 @@ public record TraceAnswer(Trace trace) implements Answer {
             lines.line(row(
                     String.format(Locale.ROOT, "%.0f", step.nanos() / NANOS_PER_MICRO),
                     name(step), nameWidth, step.member(), memberWidth, step.thread()));
+        }
+        if (!ended.error().isEmpty()) {
+            lines.line("failed with " + ended.error());
         }
     }
 
@@ -53,6 +58,7 @@ public record TraceAnswer(Trace trace) implements Answer {
 
     @Override
     public Object json() {
+        Trace trace = ended.trace();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", trace.id());
         fields.put("request", trace.request());
@@ -62,6 +68,9 @@ public record TraceAnswer(Trace trace) implements Answer {
         fields.put("begun", trace.begun());
         fields.put("tookNanos", trace.tookNanos());
         fields.put("steps", trace.steps().stream().map(TraceAnswer::json).toList());
+        if (!ended.error().isEmpty()) {
+            fields.put("error", ended.error());
+        }
         return fields;
     }
 

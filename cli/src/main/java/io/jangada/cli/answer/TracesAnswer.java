@@ -3,7 +3,7 @@ package io.jangada.cli.answer;
 
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.util.List;
 
 /**
@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param traces newest first
  */
-public record TracesAnswer(List<Trace> traces) implements Answer {
+public record TracesAnswer(List<EndedTrace> traces) implements Answer {
     /** Copies the list. */
     public TracesAnswer {
         traces = List.copyOf(traces);
@@ -19,7 +19,7 @@ public record TracesAnswer(List<Trace> traces) implements Answer {
 
     @Override
     public void simple(Lines lines) {
-        for (Trace trace : traces) {
+        for (EndedTrace trace : traces) {
             new TraceAnswer(trace).simple(lines);
             lines.line("");
         }

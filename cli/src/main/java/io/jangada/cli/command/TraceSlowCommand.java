@@ -3,7 +3,7 @@ package io.jangada.cli.command;
 
 import io.jangada.cli.answer.TracesAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.server.trace.Traces;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,6 +18,6 @@ final class TraceSlowCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         return client.run((etcd, printer) -> printer
-                .print(new TracesAnswer(Traces.parse(etcd.traces("slow")))));
+                .print(new TracesAnswer(EndedTrace.parseAll(etcd.traces("slow")))));
     }
 }

@@ -9,7 +9,7 @@ import io.jangada.cli.answer.TraceAnswer;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Printer;
 import io.jangada.server.trace.RequestTrace;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -43,7 +43,8 @@ final class TracedCall {
         if (timeline == null) {
             return false;
         }
-        printer.print(new TraceAnswer(Trace.parse(new String(timeline, StandardCharsets.UTF_8))));
+        printer.print(
+                new TraceAnswer(EndedTrace.parse(new String(timeline, StandardCharsets.UTF_8))));
         return true;
     }
 }

@@ -32,16 +32,18 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
     /** The first byte of the question. The questions to the leader begin with smaller numbers. */
     private static final byte KIND = 'C';
     private static final Bytes QUESTION = Bytes.wrap(new byte[]{KIND});
-    private static final Duration PATIENCE = Duration.ofMillis(800);
+    static final Duration PATIENCE = Duration.ofMillis(800);
 
     /** Answers the questions of other members' consoles, and passes all other questions to {@code others}. */
     static Answerer answerer(MemberFigures own, Answerer others) {
         return (from, question, reply) -> {
             if (question.size() == 1 && question.at(0) == KIND) {
-                Bytes answer = Bytes.utf8(own.row().toString());
-                if (answer.size() <= RaftHost.QUESTION_BYTES_MAX) {
-                    reply.accept(answer);
-                }
+                var unusedEnd = own.whole().thenAccept(figures -> {
+                    Bytes answer = Bytes.utf8(figures.toString());
+                    if (answer.size() <= RaftHost.QUESTION_BYTES_MAX) {
+                        reply.accept(answer);
+                    }
+                });
             } else {
                 others.answer(from, question, reply);
             }
@@ -80,7 +82,7 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
     /* Empty if the member does not answer. A member of an older version never does. */
     private CompletableFuture<JsonObject> figures(long member) {
         if (member == own.member().memberId()) {
-            return CompletableFuture.completedFuture(own.row());
+            return own.whole();
         }
         return peers.ask(member, QUESTION, PATIENCE).thenApply(result -> switch (result) {
             case AskResult.Answered(Bytes answer) -> parsed(answer);

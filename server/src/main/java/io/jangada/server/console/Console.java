@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.network.Network;
 import io.jangada.raftnode.Answerer;
+import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ConsoleMode;
@@ -14,12 +15,11 @@ import io.jangada.server.config.Versions;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
-import io.jangada.server.trace.Trace;
 import io.jangada.server.trace.Traces;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,8 @@ public final class Console {
         void failed(Status why);
     }
 
-    private record Serving(AccessGuard access, Recent member, Recent cluster) {}
+    private record Serving(AccessGuard access, Recent member, Recent cluster, Recent election,
+            LongSupplier nanos) {}
 
     /** Creates the console of a member that is starting. {@code metrics} are the metrics of that member. */
     public Console(HttpConfig config, ServerMetrics metrics) {
@@ -72,10 +73,11 @@ public final class Console {
      * @return answers all questions of other members
      */
     public Answerer attach(LocalMember member, Network network, Answerer others) {
-        MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get());
+        MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get(),
+                GroupCondition.of(member.node()::addObserver));
         figures = own;
         member.node().addObserver(events);
-        return ClusterFigures.answerer(own, others);
+        return ClusterFigures.answerer(own, LastElection.answerer(own.group(), others));
     }
 
     /** Answers pages from now on. {@code access} knows their users. Must be called once, after {@link #attach}. */
@@ -83,17 +85,21 @@ public final class Console {
         MemberFigures own = figures;
         if (own != null) {
             ClusterFigures cluster = new ClusterFigures(own, peers, events);
-            serving = new Serving(access,
-                    new Recent(() -> own.whole().thenApply(JsonObject::toString),
-                            own.member()::nanos),
-                    new Recent(() -> cluster.whole().thenApply(JsonObject::toString),
-                            own.member()::nanos));
+            LastElection election = new LastElection(own.member(), own.group(), peers);
+            LongSupplier nanos = own.member()::nanos;
+            serving = new Serving(access, recent(own::whole, nanos), recent(cluster::whole, nanos),
+                    recent(election::json, nanos), nanos);
         }
     }
 
     /** Adds the fields of {@code judgement} to this member's figures. It must not block. Must be called once. */
     public void showHealth(Supplier<JsonObject> judgement) {
         health = judgement;
+    }
+
+    private static Recent recent(Supplier<CompletableFuture<JsonObject>> source,
+            LongSupplier nanos) {
+        return new Recent(() -> source.get().thenApply(JsonObject::toString), nanos);
     }
 
     /** Makes the console show the timelines in {@code kept}. Must be called once. */
@@ -120,9 +126,11 @@ public final class Console {
             switch (question) {
                 case "member" -> send(open.member.get(), answer);
                 case "cluster" -> send(open.cluster.get(), answer);
-                case "requests" -> requests(open.access, caller, answer);
                 case "user" -> answer.json(user(caller));
-                default -> answer.failed(NOT_FOUND);
+                case "election" -> send(open.election.get(), answer);
+                default -> requests(open, caller).flatMap(shown -> shown.answer(question))
+                        .ifPresentOrElse(coming -> send(coming, answer),
+                                () -> answer.failed(NOT_FOUND));
             }
         }, refusal -> answer.failed(refusal.status()));
     }
@@ -134,22 +142,9 @@ public final class Console {
         return user.toString();
     }
 
-    /* Timelines contain keys. So only root sees all of them; other users see those of their own requests. */
-    private void requests(AccessGuard access, Caller caller, Answer answer) {
-        Traces kept = traces;
-        if (kept == null) {
-            answer.failed(NOT_FOUND);
-            return;
-        }
-        Predicate<Trace> isShown = access.isRoot(caller)
-                ? trace -> true
-                : trace -> trace.user().equals(caller.user());
-        answer.json("{\"recent\":" + json(kept.recent(), isShown) + ",\"slow\":"
-                + json(kept.slow(), isShown) + "}");
-    }
-
-    private static String json(List<Trace> kept, Predicate<Trace> isShown) {
-        return Traces.json(kept.stream().filter(isShown).toList());
+    private Optional<Requests> requests(Serving open, Caller caller) {
+        return Optional.ofNullable(traces).map(kept -> new Requests(kept.store(),
+                user -> open.access.isRoot(caller) || user.equals(caller.user()), open.nanos));
     }
 
     private static void send(CompletableFuture<String> coming, Answer answer) {

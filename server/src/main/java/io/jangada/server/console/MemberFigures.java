@@ -8,6 +8,7 @@ import io.jangada.network.PeerStats;
 import io.jangada.raft.Status;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
 import java.util.concurrent.CompletableFuture;
@@ -21,14 +22,15 @@ import java.util.function.Supplier;
  * @param metrics the member's metrics
  * @param network the connections to the other members
  * @param health the member's judgement of itself, and its certificates
+ * @param group looks inside the member's group
  */
 record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
-        Supplier<JsonObject> health) {
+        Supplier<JsonObject> health, GroupCondition group) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** The part that every member tells the others: its state and its latencies. */
-    JsonObject row() {
+    /* The state and the latencies. */
+    private JsonObject row() {
         RaftStatus status = member.status();
         JsonObject row = new JsonObject();
         row.addProperty("id", Ids.text(member.memberId()));
@@ -56,19 +58,17 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
         return row;
     }
 
-    /**
-     * The whole state: {@link #row}, the connections to the other members, and on the leader also the progress of the other members' logs.
-     */
+    /** The member's state, its connections and its inside; on the leader also the progress of the other members' logs. */
     CompletableFuture<JsonObject> whole() {
         JsonObject all = row();
         JsonArray peers = new JsonArray();
         network.stats().forEach(peer -> peers.add(json(peer)));
         all.add("peers", peers);
-        if (!member.status().isLeader()) {
-            return CompletableFuture.completedFuture(all);
-        }
-        return member.node().coreStatus().thenApply(core -> {
-            all.add("progress", progress(core));
+        return group.inside().thenApply(inside -> {
+            all.add("inside", Insides.json(inside, member.nanos()));
+            if (!inside.status().progress().isEmpty()) {
+                all.add("progress", progress(inside.status()));
+            }
             return all;
         });
     }

@@ -24,6 +24,7 @@ import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,10 +77,11 @@ public final class SlowRequests implements ServerInterceptor {
         if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
             return next.startCall(call, headers);
         }
+        String method = call.getMethodDescriptor().getFullMethodName();
         boolean isWanted = timelines != null && headers.containsKey(RequestTrace.WANTED);
         Measured<A, B> measured = new Measured<>(call, isWanted,
-                sampler.sample(call.getMethodDescriptor().getFullMethodName(), headers)
-                        .orElse(null));
+                timelines != null && timelines.isWished(method),
+                sampler.sample(method, headers).orElse(null));
         ServerCall.Listener<A> listener = measured.notes != RequestTrace.NONE
                 ? Contexts.interceptCall(measured.notes.context(), measured, headers, next)
                 : next.startCall(measured, headers);
@@ -98,17 +100,21 @@ public final class SlowRequests implements ServerInterceptor {
         private final String begunThread = Thread.currentThread().getName();
         /** Whether the client wants the timeline. */
         private final boolean isWanted;
+        /** Whether the console wants it. */
+        private final boolean isWished;
         private final Sampler.@Nullable Sample sample;
-        /** {@link RequestTrace#NONE} unless the call is wanted or sampled. */
+        /** {@link RequestTrace#NONE} unless the call is wanted, wished or sampled. */
         private final RequestTrace notes;
         private @Nullable Object request;
         private @Nullable Object response;
 
-        Measured(ServerCall<A, B> call, boolean isWanted, Sampler.@Nullable Sample sample) {
+        Measured(ServerCall<A, B> call, boolean isWanted, boolean isWished,
+                Sampler.@Nullable Sample sample) {
             super(call);
             this.isWanted = isWanted;
+            this.isWished = isWished;
             this.sample = sample;
-            notes = isWanted || sample != null ? new RequestTrace() : RequestTrace.NONE;
+            notes = isWanted || isWished || sample != null ? new RequestTrace() : RequestTrace.NONE;
         }
 
         @Override
@@ -138,8 +144,10 @@ public final class SlowRequests implements ServerInterceptor {
         }
 
         private void makeTimelines(Timelines made, long took, Status status, Metadata trailers) {
-            Finished call = finished(took,
-                    notes == RequestTrace.NONE ? RequestTrace.current() : notes);
+            RequestTrace known = notes == RequestTrace.NONE ? RequestTrace.current() : notes;
+            RequestTrace taken = known == RequestTrace.NONE ? new RequestTrace() : known;
+            taken.close(status);
+            Finished call = finished(took, taken);
             if (took > slowNanos) {
                 made.slow(call);
             }
@@ -149,9 +157,12 @@ public final class SlowRequests implements ServerInterceptor {
             if (isWanted) { // The answer is complete, and only its end waits for the timeline.
                 made.wanted(call, trace -> {
                     trailers.put(RequestTrace.TIMELINE,
-                            trace.json().getBytes(StandardCharsets.UTF_8));
+                            new EndedTrace(trace, EndedTrace.error(status)).json()
+                                    .getBytes(StandardCharsets.UTF_8));
                     super.close(status, trailers);
                 });
+            } else if (isWished) {
+                made.wanted(call, ignored -> {});
             }
         }
 

@@ -12,6 +12,7 @@ import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.trace.Trace;
 import io.jangada.server.trace.Traces;
+import io.jangada.server.trace.internal.EndedTrace;
 import java.util.List;
 
 /**
@@ -24,7 +25,7 @@ import java.util.List;
 public record TraceService(Traces traces, AccessGuard access) implements BindableService {
     private static final String NAME = "jangada.Traces";
 
-    /** Takes {@code slow} or {@code recent}, and answers with an array of objects that have the fields of {@link Trace}. */
+    /** Takes {@code slow} or {@code recent}, and answers with an array of objects that have the fields of {@link Trace}, and {@code error} if the request failed. */
     public static final MethodDescriptor<StringValue, StringValue> LIST = MethodDescriptor
             .<StringValue, StringValue>newBuilder().setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "List"))
@@ -41,9 +42,11 @@ public record TraceService(Traces traces, AccessGuard access) implements Bindabl
     void list(StringValue kind, StreamObserver<StringValue> out) {
         Caller caller = Caller.current();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
-        List<Trace> all = kind.getValue().equals("recent") ? traces.recent() : traces.slow();
-        out.onNext(StringValue.of(Traces.json(all.stream()
-                .filter(trace -> seesAll || trace.user().equals(caller.user())).toList())));
+        List<EndedTrace> all = kind.getValue().equals("recent")
+                ? traces.store().recent()
+                : traces.store().slow();
+        out.onNext(StringValue.of(EndedTrace.json(all.stream()
+                .filter(ended -> seesAll || ended.trace().user().equals(caller.user())).toList())));
         out.onCompleted();
     }
 }

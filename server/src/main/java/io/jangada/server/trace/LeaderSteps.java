@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * Converts the times of the leader's steps to the clock of the member that asked for them. The two clocks are unrelated, but no message
+ * Converts the times of steps between the leader's clock and a follower's. The two clocks are unrelated, but no message
  * arrives before it was sent. So each message between the two members limits the difference of their clocks. This class uses the middle of
  * the remaining interval. Pure functions.
  */
@@ -24,24 +24,56 @@ final class LeaderSteps {
      */
     static List<TraceStep> byOwnClock(List<TraceStep> own, List<TraceStep> leader, long self,
             int votersCount) {
-        OptionalLong least = LongStream.concat(
+        OptionalLong least = least(own, leader, self);
+        OptionalLong most = most(own, leader, self, votersCount);
+        if (least.isEmpty() || most.isEmpty()) {
+            return List.of();
+        }
+        return shifted(leader, middle(least.getAsLong(), most.getAsLong()));
+    }
+
+    /**
+     * The steps of {@code follower} with times of the leader's clock. If the follower has not answered yet, its entry seems to arrive at
+     * once. Empty if the leader has sent it nothing.
+     */
+    static List<TraceStep> byLeadersClock(List<TraceStep> steps, List<TraceStep> leader,
+            long follower) {
+        OptionalLong most = most(steps, leader, follower, 0);
+        if (most.isEmpty()) {
+            return List.of();
+        }
+        long least = least(steps, leader, follower).orElse(most.getAsLong());
+        return shifted(steps, -middle(least, most.getAsLong()));
+    }
+
+    /* The least that the follower's clock can be ahead: the leader received nothing before the follower sent it. */
+    private static OptionalLong least(List<TraceStep> own, List<TraceStep> leader, long self) {
+        return LongStream.concat(
                 gap(nanos(own, Kind.FORWARDED), nanos(leader, Kind.APPENDED)),
                 LongStream.concat(
                         gap(nanos(own, Kind.FORCED), nanos(leader, Kind.ACKNOWLEDGED, self)),
                         gap(nanos(own, Kind.READ_ASKED), nanos(leader, Kind.READ_TAKEN))))
                 .max();
-        OptionalLong most = LongStream.concat(
+    }
+
+    /* The most that it can be ahead: the follower received nothing before the leader sent it. */
+    private static OptionalLong most(List<TraceStep> own, List<TraceStep> leader, long self,
+            int votersCount) {
+        return LongStream.concat(
                 gap(nanos(own, Kind.APPENDED), nanos(leader, Kind.SENT, self)),
                 LongStream.concat(
                         gap(nanos(own, Kind.COMMITTED), nanos(leader, Kind.COMMITTED)),
                         gap(nanos(own, Kind.READ_INDEX_KNOWN), quorum(leader, votersCount))))
                 .min();
-        if (least.isEmpty() || most.isEmpty()) {
-            return List.of();
-        }
-        long difference = least.getAsLong() + (most.getAsLong() - least.getAsLong()) / 2;
-        return leader.stream().map(step -> new TraceStep(step.kind(), step.member(), step.at(),
-                step.thread(), step.nanos() + difference)).toList();
+    }
+
+    private static long middle(long least, long most) {
+        return least + (most - least) / 2;
+    }
+
+    private static List<TraceStep> shifted(List<TraceStep> steps, long nanos) {
+        return steps.stream().map(step -> new TraceStep(step.kind(), step.member(), step.at(),
+                step.thread(), step.nanos() + nanos)).toList();
     }
 
     private static LongStream gap(OptionalLong own, OptionalLong leader) {

@@ -14,8 +14,4 @@ public record Moment(long nanos, String thread) {
     public static Moment here(long nanos) {
         return new Moment(nanos, Thread.currentThread().getName());
     }
-
-    Trace.Step step(String name, String member) {
-        return new Trace.Step(name, member, thread, nanos);
-    }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question to the leader for the steps that it recorded of a request. The first byte marks this question; other questions to the leader
+ * A question to another member for the steps that it recorded of a request. The first byte marks this question; other questions to the leader
  * begin with smaller numbers. A member of an older version does not answer. Immutable.
  *
  * @param isRead whether the request is a read; otherwise it is a proposal
@@ -26,13 +26,11 @@ record PeerSteps(boolean isRead, long at, long ageNanos) {
     private static final byte CODE = 64;
     private static final int QUESTION_BYTES = 2 + 2 * Long.BYTES;
     private static final int STEP_BYTES_MIN = 2 + 3 * Long.BYTES;
-    /**
-     * The kinds of steps that the answer may contain. A kind's position in this list is its code. Steps after the commit are missing,
-     * because the answer does not wait until the leader has applied the entry.
-     */
+    /** The kinds of steps that the answer may contain. A kind's position in this list is its code. */
     private static final List<Kind> KINDS = List.of(Kind.FORWARDED, Kind.APPENDED, Kind.SENT,
             Kind.WRITTEN, Kind.FORCED, Kind.ACKNOWLEDGED, Kind.COMMITTED, Kind.READ_ASKED,
-            Kind.READ_TAKEN, Kind.READ_CONFIRMED, Kind.READ_INDEX_KNOWN);
+            Kind.READ_TAKEN, Kind.READ_CONFIRMED, Kind.READ_INDEX_KNOWN, Kind.APPLYING,
+            Kind.APPLIED);
 
     Bytes encode() {
         return Bytes.copyOf(ByteBuffer.allocate(QUESTION_BYTES).put(CODE)
@@ -57,7 +55,7 @@ record PeerSteps(boolean isRead, long at, long ageNanos) {
         List<TraceStep> steps = isRead
                 ? node.traceReadOf(from, at, since)
                 : node.traceEntry(at, since);
-        return encode(steps.stream().filter(step -> KINDS.contains(step.kind())).toList());
+        return encode(steps);
     }
 
     private static Bytes encode(List<TraceStep> steps) {
@@ -75,7 +73,7 @@ record PeerSteps(boolean isRead, long at, long ageNanos) {
     }
 
     /**
-     * Decodes the steps in {@code answer}. Their times are those of the leader's clock. Kinds that this version does not know are left out.
+     * Decodes the steps in {@code answer}. Their times are those of the other member's clock. Kinds that this version does not know are left out.
      */
     static List<TraceStep> steps(Bytes answer) {
         ByteBuffer source = answer.asByteBuffer();

@@ -3,6 +3,8 @@ package io.jangada.server.trace;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.server.trace.internal.EndedTrace;
 
 /**
  * Notes that a member takes while it serves one request, for the request's timeline. gRPC's context carries them. The threads that serve
@@ -42,6 +44,7 @@ public final class RequestTrace {
     private Moment ended = Moment.NEVER;
     private Moment answered = Moment.NEVER;
     private long index;
+    private String error = "";
 
     /** Creates empty notes. */
     public RequestTrace() {}
@@ -82,6 +85,17 @@ public final class RequestTrace {
     /** Notes that the service has created the answer. */
     public void answer(Moment at) {
         answered = at;
+    }
+
+    /** Notes that the call has ended with {@code status}. */
+    public void close(Status status) {
+        if (this != NONE) {
+            error = EndedTrace.error(status);
+        }
+    }
+
+    String error() {
+        return error;
     }
 
     Way way() {

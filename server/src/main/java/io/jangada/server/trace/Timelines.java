@@ -8,22 +8,28 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.TraceStep;
+import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.Step;
+import io.jangada.server.trace.internal.TraceStore;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Creates the timeline of a request after its end, from the notes about it and from the steps that the group recorded. If another member
- * was the leader, it asks that member for its steps. Thread-safe.
+ * was the leader, it asks that member for its steps. If somebody has asked for the timeline of a write, it then asks the other followers too,
+ * for the console. Thread-safe.
  */
 public final class Timelines {
     static final Duration PATIENCE = Duration.ofMillis(500);
@@ -33,6 +39,7 @@ public final class Timelines {
     private static final long SLOW_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
     /** The timelines of sampled calls that may be in the making at once. It limits the work at a high sampling rate. */
     private static final int SAMPLED_MAX = 16;
+    private static final Set<String> APPLYING = Set.of("applying", "applied");
     private static final int ID_BYTES = 16;
 
     /** Asks the other members. */
@@ -48,6 +55,7 @@ public final class Timelines {
     private final LongFunction<String> names;
     private final EventLoop loop;
     private final Clock clock;
+    private final LongSupplier nanos;
     private final RandomGenerator random;
     private final AtomicLong nextSlowNanos;
     private final Semaphore sampled = new Semaphore(SAMPLED_MAX);
@@ -68,6 +76,7 @@ public final class Timelines {
         this.names = names;
         this.loop = loop;
         this.clock = clock;
+        nanos = clock::nanos;
         this.random = random;
         nextSlowNanos = new AtomicLong(clock.nanos());
     }
@@ -77,16 +86,24 @@ public final class Timelines {
         long next = nextSlowNanos.get();
         long now = clock.nanos();
         if (now - next >= 0 && nextSlowNanos.compareAndSet(next, now + SLOW_PAUSE_NANOS)) {
-            loop.schedule(() -> make(call, traces::addSlow), LATE_STEPS_NANOS);
+            loop.schedule(() -> make(call, known -> traces.store()
+                    .addSlow(kept(call, known, CompletableFuture.completedFuture(known)))),
+                    LATE_STEPS_NANOS);
         }
     }
 
     /** Stores the timeline of a call whose client wants it, and passes it to {@code then} on any thread. */
     public void wanted(Finished call, Consumer<Trace> then) {
-        loop.schedule(() -> make(call, trace -> {
-            traces.addAsked(trace);
-            then.accept(trace);
+        loop.schedule(() -> make(call, known -> {
+            TraceStore.Kept kept = kept(call, known, withFollowers(call, known));
+            traces.store().addAsked(kept);
+            then.accept(kept.ended().trace());
         }), LATE_STEPS_NANOS);
+    }
+
+    /** Whether the console wants the timeline of this call of {@code method}, such as {@code etcdserverpb.KV/Put}. */
+    public boolean isWished(String method) {
+        return traces.store().takeWish(method, nanos);
     }
 
     /**
@@ -99,22 +116,26 @@ public final class Timelines {
                     List.of()));
             return;
         }
-        loop.schedule(() -> make(call, trace -> {
+        loop.schedule(() -> make(call, known -> {
             sampled.release();
-            then.accept(trace);
+            then.accept(trace(call, known));
         }), LATE_STEPS_NANOS);
     }
 
-    /** Answers other members that ask this one for its steps as their leader. {@code others} answers all other questions. */
+    /** Answers other members that ask this one for its steps. {@code others} answers all other questions. */
     public Answerer answerer(Answerer others) {
         return (from, question, reply) -> PeerSteps.decode(question).ifPresentOrElse(
                 steps -> reply.accept(steps.answer(node, from, clock.nanos())),
                 () -> others.answer(from, question, reply));
     }
 
-    private void make(Finished call, Consumer<Trace> then) {
+    /** The steps of this member and of the leader, which may be the same, by this member's clock. */
+    private record Known(long leader, Map<Long, List<TraceStep>> steps) {}
+
+    private void make(Finished call, Consumer<Known> then) {
         RequestTrace notes = call.notes();
         long since = call.received().nanos();
+        long self = node.status().memberId();
         List<TraceStep> own = switch (notes.way()) {
             case NONE -> List.of();
             case PROPOSAL -> node.traceEntry(notes.index(), since);
@@ -123,74 +144,73 @@ public final class Timelines {
         };
         Optional<TraceStep> asked = own.stream().filter(Timelines::isForLeader).findFirst();
         if (asked.isEmpty() || notes.index() == 0) {
-            then.accept(trace(call, own, List.of(), 0));
+            then.accept(new Known(self, Map.of(self, own)));
             return;
         }
         long leader = asked.get().member();
         boolean isRead = notes.way() == RequestTrace.Way.READ;
-        PeerSteps question = new PeerSteps(isRead, isRead ? asked.get().at() : notes.index(),
-                clock.nanos() - since);
-        var unusedEnd = peers.ask(leader, question.encode(), PATIENCE)
-                .thenAccept(result -> then.accept(trace(call, own,
-                        result instanceof AskResult.Answered(Bytes answer)
-                                ? PeerSteps.steps(answer)
-                                : List.of(),
-                        leader)));
+        var unusedEnd = ask(leader, call, isRead ? asked.get().at() : notes.index())
+                .thenAccept(steps -> {
+                    Map<Long, List<TraceStep>> both = new LinkedHashMap<>(Map.of(self, own));
+                    both.put(leader, LeaderSteps.byOwnClock(own, steps, self,
+                            node.status().confState().voters().size()));
+                    then.accept(new Known(leader, both));
+                });
     }
 
     private static boolean isForLeader(TraceStep step) {
         return step.kind() == TraceStep.Kind.FORWARDED || step.kind() == TraceStep.Kind.READ_ASKED;
     }
 
-    private Trace trace(Finished call, List<TraceStep> own, List<TraceStep> leader,
-            long leaderId) {
-        RequestTrace notes = call.notes();
-        long self = node.status().memberId();
-        String name = names.apply(self);
-        List<Trace.Step> steps = new ArrayList<>();
-        steps.add(call.received().step("received", name));
-        if (notes.way() == RequestTrace.Way.PROPOSAL) {
-            steps.add(notes.begun().step("proposed", name));
-        }
-        own.forEach(step -> steps.add(step(step, self, self)));
-        LeaderSteps.byOwnClock(own, leader, self, node.status().confState().voters().size())
-                .forEach(step -> steps.add(step(step, leaderId, self)));
-        if (notes.way() == RequestTrace.Way.READ && notes.index() > 0) {
-            steps.add(notes.ended().step("applied", name));
-        }
-        if (notes.way() != RequestTrace.Way.PROPOSAL && !notes.answered().equals(Moment.NEVER)) {
-            steps.add(notes.answered().step("read", name));
-        }
-        steps.add(call.ended().step("answered", name));
-        return new Trace(id(), call.method(), call.content(), notes.user(), name,
-                call.day().toString(), call.ended().nanos() - call.received().nanos(),
-                sorted(steps, call.received().nanos()));
+    /* Empty if the member does not answer. What it has forwarded meanwhile belongs to other requests. */
+    private CompletableFuture<List<TraceStep>> ask(long member, Finished call, long at) {
+        PeerSteps question = new PeerSteps(call.notes().way() == RequestTrace.Way.READ, at,
+                clock.nanos() - call.received().nanos());
+        return peers.ask(member, question.encode(), PATIENCE)
+                .thenApply(result -> result instanceof AskResult.Answered(Bytes answer)
+                        ? PeerSteps.steps(answer).stream()
+                                .filter(step -> step.kind() != TraceStep.Kind.FORWARDED).toList()
+                        : List.of());
     }
 
-    private static List<Trace.Step> sorted(List<Trace.Step> steps, long begunNanos) {
-        return steps.stream()
-                .map(step -> new Trace.Step(step.name(), step.member(), step.thread(),
-                        step.nanos() - begunNanos))
-                .sorted(Comparator.comparingLong(Trace.Step::nanos)).toList();
+    /* Adds the steps of the other members to which the leader has sent the entry. */
+    private CompletableFuture<Known> withFollowers(Finished call, Known known) {
+        List<TraceStep> leader = known.steps().getOrDefault(known.leader(), List.of());
+        CompletableFuture<Known> all = CompletableFuture.completedFuture(known);
+        for (TraceStep step : leader) {
+            long follower = step.member();
+            if (step.kind() == TraceStep.Kind.SENT && call.notes().index() > 0
+                    && !known.steps().containsKey(follower)) {
+                all = all.thenCombine(ask(follower, call, call.notes().index()), (some, steps) -> {
+                    Map<Long, List<TraceStep>> more = new LinkedHashMap<>(some.steps());
+                    more.put(follower, LeaderSteps.byLeadersClock(steps, leader, follower));
+                    return new Known(some.leader(), more);
+                });
+            }
+        }
+        return all;
     }
 
-    private Trace.Step step(TraceStep step, long at, long self) {
-        return new Trace.Step(switch (step.kind()) {
-            case FORWARDED -> "forwarded";
-            case APPENDED -> "appended";
-            case SENT -> "sent";
-            case WRITTEN -> "written";
-            case FORCED -> "forced";
-            case ACKNOWLEDGED -> "acknowledged";
-            case COMMITTED -> "committed";
-            case APPLYING -> "applying";
-            case APPLIED -> "applied";
-            case READ_ASKED -> "index asked";
-            case READ_TAKEN -> at == self ? "index asked" : "quorum asked";
-            case READ_CONFIRMED -> "confirmed";
-            case READ_INDEX_KNOWN -> "index known";
-        }, names.apply(step.kind() == TraceStep.Kind.READ_TAKEN ? at : step.member()),
-                step.thread(), step.nanos());
+    private TraceStore.Kept kept(Finished call, Known known, CompletableFuture<Known> all) {
+        return new TraceStore.Kept(new EndedTrace(trace(call, known), call.notes().error()),
+                all.thenApply(complete -> steps(call, complete)));
+    }
+
+    private List<Step> steps(Finished call, Known known) {
+        return new RequestSteps(call, node.status().memberId(), names).of(known.steps());
+    }
+
+    /* The answer does not wait until another member has applied the entry. So its timeline leaves that out. */
+    private Trace trace(Finished call, Known known) {
+        String self = names.apply(node.status().memberId());
+        List<Trace.Step> steps = steps(call, known).stream()
+                .filter(step -> step.member().equals(self) || !APPLYING.contains(step.name()))
+                .map(step -> new Trace.Step(step.name(),
+                        step.peer().isEmpty() ? step.member() : step.peer(), step.thread(),
+                        step.nanos().orElseThrow()))
+                .toList();
+        return new Trace(id(), call.method(), call.content(), call.notes().user(), self,
+                call.day().toString(), call.ended().nanos() - call.received().nanos(), steps);
     }
 
     private String id() {

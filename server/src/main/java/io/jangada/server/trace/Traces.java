@@ -2,28 +2,28 @@
 package io.jangada.server.trace;
 
 import com.google.gson.Gson;
-import java.util.ArrayDeque;
+import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.TraceStore;
 import java.util.List;
 
-/** Stores the latest timelines of each kind. Thread-safe: each list has its own lock. */
+/** The latest timelines of each kind. Thread-safe. */
 public final class Traces {
     /** The number of stored timelines of each kind. */
     public static final int KEPT_MAX = 100;
 
-    private final ArrayDeque<Trace> asked = new ArrayDeque<>();
-    private final ArrayDeque<Trace> slow = new ArrayDeque<>();
+    private final TraceStore store = new TraceStore();
 
     /** Creates an empty store. */
     public Traces() {}
 
     /** The timelines that clients asked for, newest first. */
     public List<Trace> recent() {
-        return copy(asked);
+        return store.recent().stream().map(EndedTrace::trace).toList();
     }
 
     /** The timelines of requests that took longer than {@code --warning-unary-request-duration}, newest first. */
     public List<Trace> slow() {
-        return copy(slow);
+        return store.slow().stream().map(EndedTrace::trace).toList();
     }
 
     /** The JSON text of {@code traces}: an array of objects with the fields of {@link Trace}. */
@@ -36,26 +36,8 @@ public final class Traces {
         return List.of(new Gson().fromJson(json, Trace[].class));
     }
 
-    private static List<Trace> copy(ArrayDeque<Trace> kept) {
-        synchronized (kept) {
-            return List.copyOf(kept);
-        }
-    }
-
-    void addAsked(Trace trace) {
-        add(asked, trace);
-    }
-
-    void addSlow(Trace trace) {
-        add(slow, trace);
-    }
-
-    private static void add(ArrayDeque<Trace> kept, Trace trace) {
-        synchronized (kept) {
-            kept.addFirst(trace);
-            while (kept.size() > KEPT_MAX) {
-                kept.removeLast();
-            }
-        }
+    /** The timelines with their errors, for Jangada's own modules. */
+    public TraceStore store() {
+        return store;
     }
 }

@@ -17,6 +17,9 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.OneMember;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
+import io.jangada.server.trace.Trace;
+import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.TraceStore;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +117,8 @@ class ConsoleTest {
             assertThat(List.of(user, role, granted, enabled)).hasSize(4);
 
             assertThat(get(member, "/console/api/about").statusCode()).isEqualTo(200);
-            for (String question : List.of("member", "cluster", "requests")) {
+            for (String question : List.of("member", "cluster", "requests", "requests/1",
+                    "next-write", "election")) {
                 assertThat(get(member, "/console/api/" + question).body()).as(question)
                         .contains("user name is empty");
                 assertThat(get(member, "/console/api/" + question, "Authorization", "made.up")
@@ -125,6 +130,19 @@ class ConsoleTest {
             assertThat(get(member, "/console/api/member", "Authorization", token).statusCode())
                     .isEqualTo(200);
         }
+    }
+
+    @Test
+    void onlyRootAndItsOwnerSeeTheStepsOfARequest() {
+        TraceStore store = new TraceStore();
+        store.addAsked(new TraceStore.Kept(
+                new EndedTrace(new Trace("1", "Put", "secret", "ann", "m", "", 1, List.of()), ""),
+                CompletableFuture.completedFuture(List.of())));
+        Requests ofBob = new Requests(store, "bob"::equals, () -> 0);
+
+        assertThat(new Requests(store, "ann"::equals, () -> 0).answer("requests/1")).isPresent();
+        assertThat(ofBob.answer("requests/1")).isEmpty();
+        assertThat(ofBob.answer("next-write").orElseThrow().join()).doesNotContain("secret");
     }
 
     private OneMember start(ConsoleMode mode) throws Exception {

@@ -32,6 +32,19 @@ class LeaderStepsTest {
     }
 
     @Test
+    void aFollowersStepsLieBetweenTheLeadersMessageAndItsAnswer() {
+        List<TraceStep> follower = List.of(step(Kind.APPENDED, SELF, AHEAD),
+                step(Kind.FORCED, SELF, AHEAD + 100));
+        TraceStep sent = step(Kind.SENT, SELF, 10);
+
+        assertThat(LeaderSteps.byLeadersClock(follower,
+                List.of(sent, step(Kind.ACKNOWLEDGED, SELF, 130)), SELF))
+                .extracting(TraceStep::nanos).containsExactly(20L, 120L);
+        assertThat(LeaderSteps.byLeadersClock(follower, List.of(sent), SELF))
+                .as("before the answer").extracting(TraceStep::nanos).containsExactly(10L, 110L);
+    }
+
+    @Test
     void withoutAMessageBothWaysTheClocksCannotBeCompared() {
         assertThat(LeaderSteps.byOwnClock(List.of(step(Kind.FORWARDED, LEADER, 0)),
                 List.of(step(Kind.APPENDED, LEADER, AHEAD)), SELF, 3)).isEmpty();

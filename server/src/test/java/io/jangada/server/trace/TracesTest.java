@@ -3,7 +3,11 @@ package io.jangada.server.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.TraceStore;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class TracesTest {
@@ -12,13 +16,40 @@ class TracesTest {
                 "2026-01-31T12:00:00Z", 7, List.of(new Trace.Step("received", "default", "t", 0)));
     }
 
+    private static TraceStore.Kept kept(long number) {
+        return new TraceStore.Kept(new EndedTrace(trace(number), ""),
+                CompletableFuture.completedFuture(List.of()));
+    }
+
+    @Test
+    void aWishIsForOneWriteWithinAMinute() {
+        TraceStore store = new TraceStore();
+        store.wish(0);
+        assertThat(store.takeWish("etcdserverpb.KV/Range", () -> 1)).isFalse();
+        assertThat(store.takeWish("etcdserverpb.KV/Put", () -> 1)).isTrue();
+        assertThat(store.takeWish("etcdserverpb.KV/Put", () -> 1)).isFalse();
+
+        store.wish(0);
+        assertThat(store.takeWish("etcdserverpb.KV/Put", Duration.ofMinutes(1)::toNanos)).isFalse();
+    }
+
+    @Test
+    void anErrorIsOneMoreFieldThatEarlierClientsIgnore() {
+        List<EndedTrace> ended = List.of(new EndedTrace(trace(1), "NOT_FOUND: no"),
+                new EndedTrace(trace(2), ""));
+
+        assertThat(EndedTrace.parseAll(EndedTrace.json(ended))).isEqualTo(ended);
+        assertThat(Traces.parse(EndedTrace.json(ended))).containsExactly(trace(1), trace(2));
+        assertThat(ended.getLast().json()).isEqualTo(trace(2).json());
+    }
+
     @Test
     void newestTracesOfEachKindAreKept() {
         Traces traces = new Traces();
         for (int i = 0; i < Traces.KEPT_MAX + 5; i++) {
-            traces.addAsked(trace(i));
+            traces.store().addAsked(kept(i));
         }
-        traces.addSlow(trace(1_000));
+        traces.store().addSlow(kept(1_000));
         assertThat(traces.recent()).hasSize(Traces.KEPT_MAX).first()
                 .isEqualTo(trace(Traces.KEPT_MAX + 4));
         assertThat(traces.slow()).containsExactly(trace(1_000));

@@ -1,0 +1,5 @@
+/** The timelines that a member keeps, with their errors and the steps of all members. This is no API, and may change in any release. */
+@NullMarked
+package io.jangada.server.trace.internal;
+
+import org.jspecify.annotations.NullMarked;
