@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 final class Browsers implements AutoCloseable {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser",
             "google-chrome");
-    /** It is to talk to the cluster under test alone. */
+    /** It is to talk to the cluster under test alone. Without a graphics card, emulating one only costs time. */
     private static final List<String> QUIET = List.of("--disable-background-networking",
-            "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic");
+            "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic",
+            "--disable-gpu");
 
     private final Playwright playwright;
     private final Browser browser;

@@ -7,6 +7,7 @@ import static io.jangada.console.Pages.PICTURES;
 import static io.jangada.console.Pages.SCRIPT;
 import static io.jangada.console.Pages.hasNoWordsOfJavaScript;
 import static io.jangada.console.Pages.named;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
@@ -24,6 +25,7 @@ import io.jangada.server.trace.RequestTrace;
 import io.jangada.testkit.EtcdCluster;
 import io.jangada.testkit.EtcdExtension;
 import java.net.URI;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,33 +43,55 @@ class ConsolePageTest {
     final Pages pages = new Pages();
 
     @ParameterizedTest
-    @CsvSource({"flow, 1280, LIGHT", "flow, 390, DARK", "cluster, 1280, DARK",
-        "cluster, 390, LIGHT"})
-    void fitsPhonesAndDesktops(String view, int width, ColorScheme scheme) throws Exception {
-        Page page = pages.open(leader(), view, width, scheme);
+    @CsvSource({"1280, DARK", "390, LIGHT"})
+    void theClusterViewFitsPhonesAndDesktops(int width, ColorScheme scheme) throws Exception {
+        Page page = pages.open(leader(), "cluster", width, scheme);
         for (int i = 0; i < 40; i++) {
             put(leader(), "orders/" + i, "value " + i);
         }
-        Locator shown = page.locator(view.equals("flow") ? ".rate" : ".chart strong").first();
-        assertThat(shown).not().isEmpty();
-        for (int i = 0; view.equals("flow") && i < 2_000
-                && shown.textContent().equals("0/s"); i++) {
-            put(leader(), "orders/" + i % 40, "value " + i); // A picture of a member at work.
-        }
+        assertThat(page.locator(".chart strong").first()).not().isEmpty();
         Pages.fits(page);
         hasNoWordsOfJavaScript(page);
-        page.screenshot(new Page.ScreenshotOptions().setFullPage(view.equals("cluster"))
-                .setPath(PICTURES.resolve("console-" + view + "-" + width + ".png")));
+        page.screenshot(new Page.ScreenshotOptions().setFullPage(true)
+                .setPath(PICTURES.resolve("console-cluster-" + width + ".png")));
     }
 
     @Test
-    void aBoxOpensByKeyboard() {
+    void aPartExplainsItselfByKeyboardAndAFlowLightsItsParts() {
         Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
-        Locator raft = page.locator("[data-box=raft]");
-        raft.focus();
+        page.locator("[data-box=Storage] button").focus();
         page.keyboard().press("Enter");
-        assertThat(raft).hasAttribute("aria-pressed", "true");
-        assertThat(page.getByText("Committed up to")).isVisible();
+        assertThat(page.locator(".caption")).containsText("raft only reads it");
+
+        Pages.button(page, "Request").click();
+        assertThat(page.locator(".box.lit strong")).hasText(
+                new String[]{"client", "Propose", "propc", "Step", "append", "unstable"});
+        assertThat(page.locator(".arrow.lit")).hasCount(5);
+        assertThat(page.locator(".demo")).hasCount(0);
+    }
+
+    @Test
+    void thePageFollowsAReadAndAnotherClientsWriteThroughAFollower() throws Exception {
+        URI follower = ETCD.cluster().endpoints().stream().filter(one -> !one.equals(leader()))
+                .findFirst().orElseThrow();
+        Page page = pages.open(follower, "flow", 1280, ColorScheme.LIGHT);
+        Pages.button(page, "A read").click();
+        assertThat(stepsOf(page, "Range")).containsSubsequence("received", "index asked",
+                "quorum asked", "confirmed", "index known", "applied", "read", "answered");
+
+        Pages.button(page, "The next write").click();
+        assertThat(page.locator(".caption")).containsText("waits a minute");
+        put(follower, "of another client", "v");
+        assertThat(stepsOf(page, "of another client")).containsSubsequence("received", "proposed",
+                "forwarded", "appended", "sent", "appended", "forced", "acknowledged", "committed",
+                "applied", "answered");
+    }
+
+    private static List<String> stepsOf(Page page, String title) {
+        assertThat(page.locator(".story .title")).containsText(title);
+        Object names = page.locator(".track button").evaluateAll(
+                "dots => dots.sort((one, other) => one.dataset.at - other.dataset.at).map(dot => dot.title).join()");
+        return List.of(names.toString().split(",", -1));
     }
 
     @Test
@@ -87,7 +111,7 @@ class ConsolePageTest {
         Page page = pages.open(leader(), "flow", 390, ColorScheme.LIGHT);
         page.locator(".requests button").filter(new Locator.FilterOptions().setHasText(SCRIPT))
                 .first().click();
-        assertThat(page.locator("pre")).containsText(SCRIPT);
+        assertThat(page.locator(".story code")).containsText(SCRIPT);
         assertThat(page.locator(".step")).containsText("received");
         page.getByRole(AriaRole.BUTTON, named("Next step")).click();
         assertThat(page.locator(".step")).containsText("proposed");

@@ -124,7 +124,8 @@ export function size(bytes) {
   return `${value >= 100 || step === 0 ? Math.round(value) : value.toFixed(1)} ${["B", "KiB", "MiB", "GiB", "TiB"][step]}`;
 }
 
-const writes = ["Put", "DeleteRange", "Txn", "LeaseGrant", "LeaseRevoke", "Compaction"];
+/** The requests that go through the log. */
+export const writes = ["Put", "DeleteRange", "Txn", "LeaseGrant", "LeaseRevoke", "Compaction"];
 
 /**
  * What the page shows of a member, from two of its answers.
@@ -137,54 +138,13 @@ export function flows(before, now) {
   const per = (/** @type {number} */ count) => seconds > 0 ? count / seconds : 0;
   const written = joined(writes.map(times));
   const reads = times("Range");
-  const peers = (now.peers ?? []).map(peer => {
-    const old = before?.peers?.find(one => one.id === peer.id);
-    const of = (/** @type {(one: typeof peer) => number} */ find) => old ? per(Math.max(0, find(peer) - find(old))) : 0;
-    return {
-      ...peer,
-      sentRate: of(one => one.sent.messages),
-      sentBytes: of(one => one.sent.bytes),
-      receivedRate: of(one => one.received.messages),
-      receivedBytes: of(one => one.received.bytes),
-      trip: between(old, peer, one => one.trips),
-      tripEver: peer.trips,
-    };
-  });
-  const sum = (/** @type {(one: typeof peers[0]) => number} */ find) => peers.reduce((all, peer) => all + find(peer), 0);
-  const own = now.progress?.[now.id];
   return {
-    now, peers, written, reads,
-    kinds: Object.keys(now.times).filter(name => name !== "wal" && name !== "apply")
-      .map(name => ({name, times: times(name), rate: per(total(times(name)))})),
+    now, written,
     writeRate: per(total(written)),
     readRate: per(total(reads)),
     forces: times("wal"),
     forceRate: per(total(times("wal"))),
-    applies: times("apply"),
     applyRate: rate(before, now, one => one.applied),
-    sentRate: sum(peer => peer.sentRate),
-    receivedRate: sum(peer => peer.receivedRate),
-    queued: sum(peer => peer.queued.messages),
-    trip: joined(peers.map(peer => total(peer.trip) > 0 ? peer.trip : peer.tripEver)),
-    toApply: now.commit - now.applied,
-    toCommit: now.last - now.commit,
-    unstable: own ? Math.max(0, now.last - own.match) : null,
-    inflight: Object.entries(now.progress ?? {}).filter(([id]) => id !== now.id)
-      .reduce((all, [, one]) => all + one.inflight, 0),
-  };
-}
-
-/** What waits on each flow, and how long its way takes. */
-export function summary(of) {
-  const median = times => quantile(times, 0.5);
-  const trip = peer => median(total(peer.trip) > 0 ? peer.trip : peer.tripEver);
-  const asked = joined([of.written]);
-  return {
-    request: {time: time(median(total(asked) > 0 ? asked : of.reads)), waiting: number(of.now.proposals + of.now.reads)},
-    applying: {time: time(median(of.applies)), waiting: number(of.toApply)},
-    sending: {time: time(median(of.trip)), waiting: number(of.queued)},
-    receiving: {time: time(median(of.trip)), waiting: number(of.toCommit)},
-    disk: median(of.forces),
-    trips: Object.fromEntries(of.peers.map(peer => [peer.id, trip(peer)])),
+    sentRate: rate(before, now, one => (one.peers ?? []).reduce((all, peer) => all + peer.sent.messages, 0)),
   };
 }

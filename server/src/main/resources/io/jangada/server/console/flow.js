@@ -1,112 +1,132 @@
-// The first view: the picture with the traffic of this member, what is inside its parts, and single requests on their way.
-import {facts, fill, h, say} from "./dom.js";
-import {flows, number, perSecond, quantile, role, size, summary, time} from "./figures.js";
-import {flowsOf, picture} from "./picture.js";
+// The flow view: one member's parts with their figures, the logs of all members, and single requests step by step.
+import {demoControls} from "./demo.js";
+import {fill, h, say} from "./dom.js";
+import {age} from "./figures.js";
+import {logs} from "./logs.js";
+import {leaderOf, seen} from "./members.js";
+import {partFigures} from "./part-figures.js";
+import {flows, parts} from "./parts.js";
+import {picture} from "./picture.js";
 import {requests} from "./requests.js";
+import {stepper} from "./story.js";
 
-const about = {
-  client: "Programs that use the etcd API, on the client port.",
-  raftNode: "Ties the parts together: it saves, sends and applies in a safe order.",
-  Node: "A single loop that hands everything that waits to the protocol, and takes the result. It never blocks.",
-  raft: "The protocol. It decides who leads and what is committed, and touches neither disk nor network.",
-  network: "One connection to each other member.",
-  "state machine": "The keys and values. All members apply the same commands in the same order.",
-  "log on disk": "Everything is forced to disk here before a member acknowledges it.",
-};
+/** @import {Seen} from "./members.js" */
+/** @import {About, View} from "./types.js" */
 
-function inside(name, of) {
-  const now = of.now;
-  const disk = [["Forces of the log", perSecond(of.forceRate)],
-    ["A force takes", `${time(quantile(of.forces, 0.5))}; 99 % within ${time(quantile(of.forces, 0.99))}`],
-    ["Entries in the log", `${number(now.first)} to ${number(now.last)}`]];
-  switch (name) {
-    case "client":
-      return of.kinds.map(kind => [kind.name,
-        `${perSecond(kind.rate)}, ${time(quantile(kind.times, 0.5))}; 99 % within ${time(quantile(kind.times, 0.99))}`]);
-    case "raftNode":
-      return [["Proposals without an answer", number(now.proposals)], ["Reads without an answer", number(now.reads)],
-        ["Entries that wait to be applied", number(of.toApply)], ...disk.slice(0, 2)];
-    case "Node":
-      return [["Role", role(now)], ["Term", number(now.term)], ["Entries that wait for a majority", number(of.toCommit)]];
-    case "raft":
-      return [["Last entry", number(now.last)], ["Committed up to", number(now.commit)], ["Applied up to", number(now.applied)],
-        ["Unstable entries", of.unstable === null ? "known on the leader only" : number(of.unstable)],
-        ...Object.entries(now.progress ?? {}).filter(([id]) => id !== now.id).map(([id, one]) =>
-          [names(id), `has ${number(one.match)}, ${number(one.inflight)} messages in flight${one.paused ? ", paused" : ""}`])];
-    case "network":
-      return of.peers.length === 0 ? [["Other members", "none"]] : of.peers.map(peer => [names(peer.id), peer.connected
-        ? `sent ${perSecond(peer.sentRate)} (${size(peer.sentBytes)}/s), received ${perSecond(peer.receivedRate)}, ${number(peer.queued.messages)} wait, ${number(peer.dropped.messages)} dropped ever`
-        : `not connected: ${peer.failure || "no reason known"}`]);
-    case "state machine":
-      return [["Revision", number(now.revision)], ["Keys", number(now.keys)], ["Entries that wait", number(of.toApply)],
-        ["A command takes", time(quantile(of.applies, 0.5))], ["Database", size(now.databaseBytes)]];
-    default:
-      return disk;
-  }
+const hint = "Each part has etcd's name, and beside it the class that it is here. Choose a name to read what the part does.";
+
+/** @param {Seen[]} members */
+function standing(members) {
+  const leader = leaderOf(members);
+  const silent = members.filter(one => !one.answers).map(one => one.name);
+  return `${leader ? `${leader.name} leads in term ${leader.history[0].term}.` : "No member that answers leads: writes wait."}${
+    silent.length > 0 ? ` No answer from ${silent.join(", ")}.` : ""}`;
 }
 
-let names = id => id;
+/**
+ * Buttons of which one is pressed.
+ * @param {string} label
+ * @param {(id: string) => void} choose
+ */
+function tabs(label, choose) {
+  const element = h("div", {class: "tabs", role: "group", "aria-label": label});
+  let shown = "";
+  return {
+    element,
+    /**
+     * @param {string[][]} choices the ID and the name of each
+     * @param {string | undefined} pressed
+     */
+    show(choices, pressed) {
+      if (shown !== JSON.stringify(choices)) {
+        shown = JSON.stringify(choices);
+        fill(element, h("span", null, label), choices.map(([id, name]) => h("button", {type: "button", "data-id": id, onclick: () => choose(id)}, name)));
+      }
+      element.querySelectorAll("button").forEach(one => one.setAttribute("aria-pressed", String(one.dataset.id === pressed)));
+    },
+  };
+}
 
-/** The view. `update` takes two answers of the member, and the cluster's. */
-export function flowView(context) {
-  let chosen = "", last = null;
-  const drawing = picture(name => {
-    chosen = name;
-    show();
-  });
-  const title = h("h1", null, "Flow");
+/**
+ * @param {{about: About}} context
+ * @returns {View}
+ */
+export function flowView({about}) {
+  /** @type {Seen[]} */
+  let members = [];
+  /** The member in the picture; at first the one that the page asks. */
+  let chosen = "";
   const sentence = h("p", {class: "lead"});
-  const legend = h("p", {class: "legend"});
-  const detail = h("section", {class: "panel", "aria-live": "off", "aria-label": "Inside a part"});
-  const rows = Object.fromEntries(flowsOf.map(flow => [flow.id, {rate: h("td"), waiting: h("td"), time: h("td")}]));
-  const speeds = h("fieldset", {class: "choice"}, h("legend", null, "Speed of the dots"),
-    [["Live", 1], ["Slow", 0.25], ["Very slow", 0.06]].map(([label, factor]) => h("label", null,
-      h("input", {type: "radio", name: "speed", checked: factor === 1, onchange: () => drawing.setSpeed(factor)}), label)));
-  const traced = requests(drawing, context);
+  const caption = h("p", {class: "caption", role: "status"});
+  const whose = h("p", {class: "pictured"});
+  const drawing = picture(part => explain(`${parts[part].name} ${parts[part].about}`, part));
+  const memberTabs = tabs("Member", choose);
+  const flowTabs = tabs("Flow", light);
+  const flowChoices = [["", "All"], ...Object.entries(flows).map(([id, flow]) => [id, flow.name])];
+  const story = stepper((member, told) => {
+    caption.hidden = true;
+    flowTabs.show(flowChoices, told.flow);
+    drawing.light(told.way, told.flow);
+    choose(members.find(one => one.name === member)?.id ?? chosen);
+  }, () => light(""));
+  const traced = requests(about, story.open, explain);
+  const demo = about.demo ? demoControls({sendPut: traced.sendPut}) : null;
+  const allLogs = logs();
 
-  function show() {
-    if (!chosen) {
-      fill(detail, h("p", {class: "quiet"}, "Choose a box to see what is inside it now."));
-    } else if (last) {
-      fill(detail, h("h2", null, chosen), h("p", null, about[chosen]), facts(inside(chosen, last)));
+  /**
+   * @param {string} text
+   * @param {string} [way]
+   * @param {string} [flow]
+   */
+  function explain(text, way = "", flow = "") {
+    story.close();
+    caption.hidden = false;
+    say(caption, text);
+    flowTabs.show(flowChoices, flow);
+    drawing.light(way, flow);
+  }
+
+  /** @param {string} flow */
+  function light(flow) {
+    explain(flows[flow]?.about ?? hint, flows[flow]?.way, flow);
+  }
+
+  /** @param {string} id */
+  function choose(id) {
+    chosen = id;
+    const member = members.find(one => one.id === chosen) ?? members.find(one => one.self);
+    memberTabs.show(members.map(one => [one.id, one.name]), member?.id);
+    if (member) {
+      const {figures, busy} = partFigures(member, peer => members.find(one => one.id === peer)?.name ?? peer);
+      drawing.show(figures, busy);
+      drawing.element.classList.toggle("old", !member.answers);
+      drawing.element.dataset.member = member.name;
+      const now = member.history.at(0);
+      fill(whose, "Inside ", h("strong", null, member.name), !member.answers
+        ? h("span", {class: "problem"}, ` – no answer${now ? `; ${age(Date.now() - member.at)} old` : ""}`)
+        : !now?.inside && " – an earlier release, which tells less");
     }
   }
 
-  show();
+  light("");
   return {
-    element: h("div", {class: "flow"}, title, sentence, drawing.element,
-      h("div", {class: "below"}, legend, speeds), detail,
-      h("section", {class: "panel"}, h("h2", null, "The four flows"),
-        h("div", {class: "scroll"}, h("table", {class: "flows"},
-          h("thead", null, h("tr", null, ["Flow", "Now", "Waiting", "Takes"].map(head => h("th", {scope: "col"}, head)))),
-          h("tbody", null, flowsOf.map(flow => h("tr", null,
-            h("th", {scope: "row"}, flow.name, h("span", {class: "quiet"}, flow.about)),
-            rows[flow.id].rate, rows[flow.id].waiting, rows[flow.id].time)))))),
-      traced.element),
-    start: drawing.start,
-    needs: ["member", "cluster"],
-    update({member, before, cluster}) {
-      const of = last = flows(before, member);
-      const known = new Map((cluster?.members ?? []).map(one => [one.id, one.name || one.id]));
-      names = id => known.get(id) ?? id;
-      drawing.update(of, of.peers.map(peer => ({id: peer.id, name: names(peer.id)})));
-      const waits = summary(of);
-      const rates = {request: of.writeRate + of.readRate, applying: of.applyRate, sending: of.sentRate, receiving: of.receivedRate};
-      for (const [id, row] of Object.entries(rows)) {
-        say(row.rate, perSecond(rates[id]));
-        say(row.waiting, waits[id].waiting);
-        say(row.time, waits[id].time);
+    element: h("div", {class: "flow"}, h("div", {class: "heading"}, h("h1", null, "Flow"), sentence), demo?.element,
+      h("div", {class: "tools"}, memberTabs.element, flowTabs.element, traced.buttons),
+      h("div", {class: "stage"}, caption, story.element, h("div", {class: "frame"}, whose, drawing.element)), allLogs.element, traced.element),
+    needs: ["cluster"],
+    tick: demo?.update,
+    stop() {
+      drawing.stop();
+      demo?.stop();
+    },
+    update({cluster}) {
+      if (cluster) {
+        members = seen(members, cluster);
+        say(sentence, standing(members));
+        choose(chosen);
+        allLogs.update(members);
+        traced.update();
       }
-      const self = names(member.id);
-      say(sentence, member.role === "LEADER"
-        ? `${self} leads the cluster, which applies ${perSecond(of.applyRate).replace("/s", "")} commands a second.`
-        : member.leader ? `${self} follows ${names(member.leader)}, and passes on the writes of its clients.`
-          : `${self} knows of no leader: writes wait until there is one.`);
-      say(legend, drawing.unit() === 1 ? "A dot is one message." : `A dot is ${number(drawing.unit())} messages.`);
-      if (chosen) {
-        show();
-      }
-      traced.update();
     },
   };
 }

@@ -1,25 +1,39 @@
 // Shows one view at a time, and asks the member once a second for what that view needs, while the page can be seen.
-import {ask, isLoggedIn, login, logout, whenLoginIsNeeded} from "./api.js";
+import {ask, isLoggedIn, logout, reason, whenLoginIsNeeded} from "./api.js";
 import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
 import {clusterView} from "./cluster.js";
 import {dataView} from "./data.js";
-import {role} from "./figures.js";
+import {age, role} from "./figures.js";
 import {flowView} from "./flow.js";
+import {loginForm} from "./login.js";
 
+/** @import {About, Answers, Cluster, Figures, View} from "./types.js" */
+
+/** Figures are old after this time. The page asks every second, and a member may wait most of a second for its peers. */
+const oldMillis = 3000;
+
+/** @type {Record<string, [string, (context: {about: About}) => View]>} */
 const views = {flow: ["Flow", flowView], cluster: ["Cluster", clusterView], data: ["Data", dataView]};
-const place = document.getElementById("view");
-const standing = document.getElementById("standing");
-const leave = document.getElementById("leave");
-const answers = {};
-let about = {}, view = null, isAsking = false, isAsked = false;
+const [place, standing, freshness, leave] = ["view", "standing", "age", "leave"].map(id => /** @type {HTMLElement} */ (document.getElementById(id)));
+const warning = h("p", {class: "lead warning"});
+/** @type {About | undefined} */
+let about;
+/** @type {Answers | undefined} */
+let answers;
+/** @type {View | undefined} */
+let view;
+let isAsking = false, wantsLogin = false, answeredAt = Date.now(), failure = "";
 
 function open() {
-  const name = location.hash.slice(1) in views ? location.hash.slice(1) : "flow";
+  if (!about) {
+    return;
+  }
+  const name = Object.hasOwn(views, location.hash.slice(1)) ? location.hash.slice(1) : "flow";
   const [title, make] = views[name];
   document.title = `${title} – Jangada console`;
   for (const link of document.querySelectorAll("nav a")) {
-    if (link.hash === `#${name}`) {
+    if (link.getAttribute("href") === `#${name}`) {
       link.setAttribute("aria-current", "page");
     } else {
       link.removeAttribute("aria-current");
@@ -29,94 +43,111 @@ function open() {
   view = make({about});
   fill(place, view.element);
   view.start?.();
-  if (answers.member) {
+  if (answers) {
     view.update(answers);
   }
-  poll();
+  leave.hidden = !isLoggedIn();
+  tick();
 }
 
-function askWho() {
-  if (isAsked) {
+function askForLogin() {
+  if (wantsLogin) {
     return;
   }
-  isAsked = true;
+  wantsLogin = true;
   view?.stop?.();
-  view = null;
+  view = answers = undefined;
   leave.hidden = true;
-  const problem = h("p", {role: "alert", class: "problem"});
-  const name = h("input", {name: "user", autocomplete: "username", required: true, autocapitalize: "none"});
-  const password = h("input", {name: "password", type: "password", autocomplete: "current-password", required: true});
-  fill(place, h("form", {class: "login panel", onsubmit: async event => {
-    event.preventDefault();
-    try {
-      await login(name.value, password.value);
-      isAsked = false;
-      leave.hidden = false;
-      open();
-    } catch (error) {
-      say(problem, error.message);
-      password.value = "";
-      password.focus();
-    }
-  }}, h("h1", null, "Log in"), h("p", null, "This cluster has users. You see what your roles allow."),
-  h("label", null, "Name", name), h("label", null, "Password", password), problem,
-  h("button", {class: "main"}, "Log in")));
-  name.focus();
+  fill(place, loginForm(() => {
+    wantsLogin = false;
+    answeredAt = Date.now();
+    open();
+  }));
+  place.querySelector("input")?.focus();
+  showAge();
+}
+
+/**
+ * @param {Figures} member
+ * @param {Cluster | undefined} cluster
+ * @returns {Answers}
+ */
+function remember(member, cluster) {
+  const last = answers?.member;
+  const before = last?.id !== member.id ? undefined : last.millis === member.millis ? answers?.before : last;
+  if (!cluster) {
+    return {member, before}; // A view that shows the cluster later must not begin with old figures.
+  }
+  record(answers?.cluster, cluster);
+  return {member, before, cluster, clusterBefore: answers?.cluster};
 }
 
 async function poll() {
-  if (isAsking || document.hidden || !view) {
+  if (isAsking || document.hidden || wantsLogin) {
     return;
   }
   isAsking = true;
   const asked = view;
   try {
-    const [member, cluster] = await Promise.all(["member", "cluster"].map(
-      question => asked.needs?.includes(question) || question === "member" ? ask(question) : null));
-    if (!answers.member || member.millis > answers.member.millis) {
-      answers.before = answers.member;
-      answers.member = member;
+    about ??= await ask("about");
+    if (asked) {
+      /** @type {Cluster | undefined} */
+      const cluster = asked.needs?.includes("cluster") ? await ask("cluster") : undefined;
+      const own = cluster?.members.find(one => one.self);
+      answers = remember(own?.figures ?? await ask("member"), cluster);
+      say(standing, `${own?.name || "this member"}: ${role(answers.member)}`);
     }
-    if (cluster) {
-      answers.clusterBefore = answers.cluster;
-      answers.cluster = cluster;
-      record(answers.clusterBefore, cluster);
-    }
-    const own = answers.cluster?.members.find(one => one.self);
-    say(standing, `${own?.name ?? "this member"}: ${role(member)}`);
-    standing.classList.remove("problem");
-    if (view === asked) {
-      view.update(answers);
-    }
+    answeredAt = Date.now();
+    failure = "";
   } catch (error) {
-    say(standing, isAsked ? "" : `No answer: ${error.message}`);
-    standing.classList.add("problem");
+    failure = reason(error);
   } finally {
     isAsking = false;
   }
-  if (answers.member && !answers.before) {
-    setTimeout(poll, 300); // Rates need two answers.
+  if (!view && !wantsLogin) {
+    open();
+  } else if (answers && !failure && view === asked) {
+    view?.update(answers);
+  } else if (view !== asked) {
+    poll();
+  }
+  showAge();
+}
+
+/** Says how old the figures are. Old ones lose their colour, and a warning replaces the view's sentence, which may no longer be true. */
+function showAge() {
+  const millis = Date.now() - answeredAt;
+  const isOld = millis > oldMillis && !wantsLogin;
+  place.classList.toggle("old", isOld);
+  standing.classList.toggle("problem", isOld);
+  say(freshness, answers ? `figures ${age(millis)} old` : "");
+  warning.remove();
+  if (wantsLogin) {
+    say(standing, "");
+  } else if (isOld) {
+    say(standing, "No answer");
+    say(warning, `No answer for ${age(millis)}${failure && `: ${failure}`}.${answers ? " The figures below are old." : ""}`);
+    place.prepend(warning);
   }
 }
 
-whenLoginIsNeeded(askWho);
+function tick() {
+  view?.tick?.();
+  showAge();
+  poll();
+}
+
+whenLoginIsNeeded(askForLogin);
 leave.addEventListener("click", () => {
   logout();
-  answers.member = answers.before = answers.cluster = answers.clusterBefore = undefined;
-  askWho();
+  askForLogin();
 });
 addEventListener("hashchange", () => {
-  if (location.hash !== "#view" && !isAsked) {
+  if (location.hash !== "#view" && !wantsLogin) {
     open();
     place.focus({preventScroll: true});
   }
 });
-document.addEventListener("visibilitychange", poll);
-try {
-  about = await ask("about");
-} catch (error) {
-  say(standing, error.message);
-}
-leave.hidden = !isLoggedIn();
-open();
-setInterval(poll, 1000);
+document.addEventListener("visibilitychange", tick);
+setInterval(tick, 1000);
+tick();

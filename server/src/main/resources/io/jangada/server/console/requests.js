@@ -1,86 +1,129 @@
-// Requests whose way was recorded, and one of them step by step on the picture.
-import {ask, Refused} from "./api.js";
+// Finds real requests and elections to follow: those that the member keeps, and new ones.
+import {ask, call, encode, reason} from "./api.js";
 import {fill, h} from "./dom.js";
 import {time} from "./figures.js";
 
-/** Where on the picture a step happens, and what it means. */
-const steps = {
-  received: ["client", "request", "The member has read the request."],
-  checked: ["client", "request", "The request is allowed."],
-  proposed: ["raftNode", "request", "The member proposes the command."],
-  forwarded: ["network", "sending", "A follower has sent the proposal to the leader."],
-  appended: ["raft", "request", "The entry is in the leader's log, in memory."],
-  sent: ["network", "sending", "The entry is on its way to another member."],
-  written: ["log on disk", "", "The entry is in the file, and not durable yet."],
-  forced: ["log on disk", "", "The entry is durable on this member."],
-  acknowledged: ["raft", "receiving", "Another member has stored the entry."],
-  committed: ["raft", "applying", "A majority has stored the entry: it can no longer be lost."],
-  applying: ["state machine", "applying", "The state machine has the command."],
-  applied: ["state machine", "applying", "The command is applied."],
-  read: ["state machine", "applying", "The value is read."],
-  answered: ["client", "applying", "The client has its answer."],
-  indexasked: ["raftNode", "request", "The member asks the leader how new the answer must be."],
-  quorumasked: ["network", "sending", "The leader asks another member whether it still leads."],
-  confirmed: ["raft", "receiving", "Another member confirms the leader."],
-  indexknown: ["raftNode", "applying", "The member knows how new the answer must be."],
-};
+/** @import {Story} from "./story.js" */
+/** @import {About, Trace} from "./types.js" */
 
-const placeOf = name => steps[name.toLowerCase().replaceAll(/[^a-z]/g, "")] ?? ["raftNode", "", ""];
+/** @typedef {{recent: Trace[], slow: Trace[]}} Kept */
 
-export function requests(drawing, {about}) {
+const listMillis = 3000;
+const listedMax = 20;
+/** The member traces the next write only if it comes within this time. */
+const wishMillis = 60_000;
+const traced = {"grpc-metadata-jangada-trace": "true"};
+const key = "console/hello";
+
+/**
+ * @param {About} about
+ * @param {(story: Story) => void} open
+ * @param {(text: string) => void} explain says what the page waits for, or what has failed
+ */
+export function requests(about, open, explain) {
   const list = h("div");
-  const element = h("section", {class: "panel", hidden: true}, h("h2", null, "Single requests"),
-    h("p", {class: "quiet"}, "Slow requests, and those that asked for a timeline. Choose one to follow its way on the picture."), list);
-  let open = null, shown = "", isMissing = !about.requests, next = 0;
+  let listed = "", nextList = 0;
+  /** @type {{known: Set<string>, until: number} | null} */
+  let wish = null;
 
-  function follow(trace, at) {
-    open = trace;
-    const step = trace.steps[at];
-    const [box, flow, text] = placeOf(step.name);
-    drawing.show({box, flow});
-    const go = to => () => {
-      follow(trace, to);
-      list.querySelector(to > at ? "[data-go=next]" : "[data-go=back]")?.focus();
-    };
-    fill(list,
-      h("h3", null, `${trace.request}, ${time(trace.tookNanos / 1e9)}`), h("pre", null, trace.content),
-      h("p", {class: "step", role: "status"}, h("strong", null, `${at + 1} of ${trace.steps.length}: ${step.name}`),
-        ` ${text} ${step.member ? `(${step.member}, ` : "("}after ${time(step.nanos / 1e9)}${step.thread ? `, on ${step.thread}` : ""})`),
-      h("div", {class: "buttons"},
-        h("button", {type: "button", "data-go": "back", disabled: at === 0, onclick: go(at - 1)}, "Back"),
-        h("button", {type: "button", "data-go": "next", class: "main", disabled: at === trace.steps.length - 1, onclick: go(at + 1)}, "Next step"),
-        h("button", {type: "button", onclick: close}, "Close")));
+  /** @param {() => Promise<unknown>} work */
+  const trying = work => async () => {
+    wish = null;
+    try {
+      await work();
+    } catch (error) {
+      explain(`That failed: ${reason(error)}.`);
+    }
+  };
+
+  /** @param {Trace} trace */
+  async function follow(trace) {
+    open({title: `${trace.request}, ${time(trace.tookNanos / 1e9)}`, content: trace.content, error: trace.error, steps: await ask(`requests/${trace.id}`)});
   }
 
-  function close() {
-    open = null;
-    shown = "";
-    next = 0;
-    drawing.show(null);
+  /**
+   * Sends a request, and follows it, even if it fails.
+   * @param {string} method
+   * @param {string} name of the request in its timeline
+   * @param {object} request
+   */
+  async function send(method, name, request) {
+    explain("The request is on its way.");
+    const known = ids(await ask("requests"));
+    const failure = await call(method, request, traced).then(() => null, error => error);
+    /** @type {Kept} */
+    const {recent} = await ask("requests");
+    const own = recent.find(trace => !known.has(trace.id) && trace.request === name && trace.content.includes(key));
+    if (!own) {
+      throw failure ?? new Error("the member has kept no timeline");
+    }
+    await follow(own);
   }
 
+  /** @param {Kept} kept */
+  function ids(kept) {
+    return new Set(kept.recent.map(trace => trace.id));
+  }
+
+  async function awaitWrite() {
+    wish = {known: ids(await ask("next-write")), until: Date.now() + wishMillis};
+    explain("The page waits a minute for a client's write to its member. Try: etcdctl put greeting hello");
+  }
+
+  async function followElection() {
+    const {winner, term, steps} = await ask("election");
+    if (steps) {
+      open({title: `${winner} is elected for term ${term}`, steps});
+    } else {
+      explain("No member that answers remembers an election that it won.");
+    }
+  }
+
+  /** @param {Kept} kept */
+  function show({recent, slow}) {
+    const all = [...recent, ...slow.filter(trace => !recent.some(same => same.begun === trace.begun))]
+      .sort((one, other) => Date.parse(other.begun) - Date.parse(one.begun)).slice(0, listedMax);
+    const shown = `[${all.map(trace => trace.id)}]`;
+    if (shown !== listed) {
+      listed = shown;
+      fill(list, all.length === 0 ? h("p", null, "None yet.") : h("ul", {class: "requests"}, all.map(trace =>
+        h("li", null, h("button", {type: "button", onclick: trying(() => follow(trace))}, h("strong", null, trace.request),
+          h("span", {class: "text"}, trace.content), trace.error && h("span", {class: "text problem"}, trace.error),
+          h("span", null, time(trace.tookNanos / 1e9)))))));
+    }
+  }
+
+  async function update() {
+    if (!wish && Date.now() < nextList) {
+      return;
+    }
+    nextList = Date.now() + listMillis;
+    /** @type {Kept | null} */
+    const kept = await ask("requests").catch(() => null); // The page says elsewhere that the member does not answer.
+    if (!kept) {
+      return;
+    }
+    show(kept);
+    const known = wish?.known;
+    const write = known && kept.recent.find(trace => !known.has(trace.id) && trace.request !== "Range");
+    if (write) {
+      await trying(() => follow(write))();
+    } else if (wish && Date.now() > wish.until) {
+      wish = null;
+      explain("No write that you may see has reached this member within a minute.");
+    }
+  }
+
+  /** @type {(label: string, work: () => Promise<unknown>) => HTMLElement} */
+  const button = (label, work) => h("button", {type: "button", onclick: trying(work)}, label);
   return {
-    element,
-    async update() {
-      if (open || isMissing || Date.now() < next) {
-        return;
-      }
-      next = Date.now() + 3000;
-      try {
-        const {recent, slow} = await ask("requests");
-        const all = [...recent, ...slow].filter(trace => trace.steps.length > 0)
-          .filter((trace, at, every) => every.findIndex(one => one.id === trace.id) === at).slice(0, 50);
-        element.hidden = false;
-        if (open || shown === String(all.map(trace => trace.id))) {
-          return;
-        }
-        shown = String(all.map(trace => trace.id));
-        fill(list, all.length === 0 ? h("p", null, "None yet.") : h("ul", {class: "requests"}, all.map(trace =>
-          h("li", null, h("button", {type: "button", onclick: () => follow(trace, 0)},
-            h("strong", null, trace.request), h("span", {class: "text"}, trace.content), h("span", null, time(trace.tookNanos / 1e9)))))));
-      } catch (error) {
-        isMissing = error instanceof Refused && error.code === 404;
-      }
-    },
+    buttons: h("div", {class: "tabs", role: "group", "aria-label": "Follow"}, h("span", null, "Follow"),
+      button("The next write", awaitWrite),
+      about.json && button("A read", () => send("kv/range", "Range", {key: encode(key)})),
+      button("The last election", followElection)),
+    element: h("section", {class: "panel"}, h("h2", null, "Single requests"),
+      h("p", {class: "quiet"}, "Slow requests of the page's member, and those that somebody has traced. Choose one to follow it."), list),
+    sendPut: trying(() => send("kv/put", "Put", {key: encode(key), value: encode(new Date().toISOString())})),
+    update,
   };
 }

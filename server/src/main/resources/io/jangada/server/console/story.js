@@ -1,0 +1,69 @@
+// Goes through one request or election, step by step.
+import {fill, h} from "./dom.js";
+import {time} from "./figures.js";
+import {tell} from "./steps.js";
+
+/** @import {Told} from "./steps.js" */
+/** @import {Step} from "./types.js" */
+
+/** @typedef {{title: string, content?: string, error?: string, steps: Step[]}} Story */
+
+/**
+ * @param {(member: string, told: Told) => void} show marks a step in the picture
+ * @param {() => void} closed
+ */
+export function stepper(show, closed) {
+  const title = h("div", {class: "title"});
+  const sentence = h("p", {class: "step", role: "status"});
+  const back = h("button", {type: "button", onclick: () => go(at - 1)}, "Back");
+  const next = h("button", {type: "button", class: "main", onclick: () => go(at + 1)}, "Next step");
+  const track = h("div", {class: "track"});
+  const element = h("section", {class: "story", hidden: true, "aria-label": "Step by step"}, title, sentence,
+    h("div", {class: "buttons"}, back, next, h("button", {type: "button", onclick: closed}, "Close")), track);
+  /** @type {Story} */
+  let story = {title: "", steps: []};
+  let at = 0;
+
+  /** @param {number} to */
+  function go(to) {
+    const {steps, error} = story;
+    at = to;
+    const step = steps[at];
+    const told = tell(step, steps, error);
+    fill(sentence, h("strong", null, `${at + 1} of ${steps.length}: ${step.name}.`), ` ${told.text} `,
+      step.nanos ? h("span", {class: "quiet"}, `After ${time(step.nanos / 1e9)}${step.thread && `, on ${step.thread}`}.`) : null);
+    sentence.dataset.member = step.member;
+    back.disabled = at === 0;
+    next.disabled = at === steps.length - 1;
+    track.querySelectorAll("button").forEach(one => one.setAttribute("aria-current", String(one.dataset.at === String(at))));
+    show(step.member, told);
+  }
+
+  /** A line for each member, with a dot for each of its steps. */
+  function drawTrack() {
+    const {steps, error} = story;
+    fill(track, [...new Set(steps.map(step => step.member))].sort().map(member => h("div", null, h("span", {class: "text"}, member),
+      steps.map((step, place) => step.member === member
+        ? h("button", {type: "button", tabindex: -1, class: tell(step, steps, error).flow, "data-at": place,
+          title: step.name, "aria-label": `Step ${place + 1}: ${step.name}`, onclick: () => go(place)})
+        : h("i")))));
+  }
+
+  return {
+    element,
+    /** @param {Story} opened */
+    open(opened) {
+      story = opened;
+      fill(title, h("strong", null, story.title), story.content && h("code", {class: "text"}, story.content),
+        story.error && h("span", {class: "problem"}, story.error));
+      drawTrack();
+      element.hidden = false;
+      go(0);
+      next.focus({preventScroll: true});
+      element.scrollIntoView({block: "nearest"});
+    },
+    close() {
+      element.hidden = true;
+    },
+  };
+}
