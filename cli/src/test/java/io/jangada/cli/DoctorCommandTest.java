@@ -134,7 +134,8 @@ class DoctorCommandTest {
         Program.Result accepted = withPeerFiles(good.certificateFile(), good.keyFile(), ours);
         assertThat(problems(accepted)).isEmpty();
         assertThat(accepted.output()).as("it is valid for a day")
-                .containsPattern("warning +certificates .* expires at");
+                .containsPattern("warning +certificates +the certificate .* expires at")
+                .containsPattern("warning +certificates +the authority CN=ours .* expires at");
         assertThat(problem(ours.mutual("named", "elsewhere"), ours))
                 .contains("is not for 127.0.0.1");
         assertThat(problem(ours.expired("old", "127.0.0.1"), ours)).contains("expired");

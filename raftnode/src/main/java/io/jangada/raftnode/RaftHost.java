@@ -29,6 +29,7 @@ import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.membership.AddressFile;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.QuestionNote;
 import io.jangada.raftnode.messages.Questions;
@@ -200,7 +201,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private static Path peersDirectory(RaftHostBuilder from) {
-        return from.snapshotDirectory().resolveSibling("peers");
+        return AddressFile.directoryBeside(from.snapshotDirectory());
     }
 
     /**

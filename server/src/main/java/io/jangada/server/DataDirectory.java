@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,10 +143,18 @@ final class DataDirectory implements AutoCloseable {
     /** Throws if {@link #open} would find foreign data, or another process. Changes nothing. */
     static void check(Path dataDir) throws StartException, IOException {
         refuseForeignData(dataDir);
-        Path directory = dataDir.resolve("member");
-        if (Files.exists(directory.resolve(LOCK))) {
-            lock(directory, dataDir).close();
+        Optional<DirectoryLock> lock = lockIfUsed(dataDir);
+        if (lock.isPresent()) {
+            lock.get().close();
         }
+    }
+
+    /** Locks the member's directory, unless that would create the lock's file. */
+    static Optional<DirectoryLock> lockIfUsed(Path dataDir) throws StartException, IOException {
+        Path directory = dataDir.resolve("member");
+        return Files.exists(directory.resolve(LOCK))
+                ? Optional.of(lock(directory, dataDir))
+                : Optional.empty();
     }
 
     private static void refuseForeignData(Path dataDir) throws StartException, IOException {
@@ -165,12 +174,22 @@ final class DataDirectory implements AutoCloseable {
         return new TwinFile(dataDir.resolve("member"), IDENTITY).exists();
     }
 
+    /** The identity of the member in {@code dataDir}. Changes nothing. */
+    static Identity read(Path dataDir) throws IOException, StartException {
+        TwinFile file = new TwinFile(dataDir.resolve("member"), IDENTITY);
+        return decode(lines(file), file.path());
+    }
+
+    private static String lines(TwinFile file) throws IOException, StartException {
+        return file.read().orElseThrow(() -> new StartException(file.path()
+                + " is damaged, and so is its copy: restore the member from a backup, or"
+                + " remove it from the cluster and add it again"));
+    }
+
     private static Identity identity(TwinFile file, Beginning beginning)
             throws IOException, StartException {
         if (file.exists()) {
-            String lines = file.read().orElseThrow(() -> new StartException(file.path()
-                    + " is damaged, and so is its copy: restore the member from a backup, or"
-                    + " remove it from the cluster and add it again"));
+            String lines = lines(file);
             Identity known = decode(lines, file.path());
             file.mend(lines);
             LOGGER.info("continuing with the member in the data directory: --initial-cluster and"

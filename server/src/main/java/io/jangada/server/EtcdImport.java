@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,12 +82,17 @@ final class EtcdImport {
         }
     }
 
-    private void run() throws StartException, IOException {
-        if (disk.exists(places.returning())) {
-            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
-                    + " run jangada back-to-etcd again");
+    /** Throws if an import that {@linkplain #isDue is due} would be refused before it writes. Changes nothing. */
+    static void check(ServerConfig config) throws StartException, IOException {
+        EtcdImport one = new EtcdImport(config);
+        one.refuseIfNotOurs();
+        if (!one.disk.exists(one.imported) || one.keptByInterruptedImport().isEmpty()) {
+            one.openEtcd().close();
         }
-        refuseIfEtcdRuns();
+    }
+
+    private void run() throws StartException, IOException {
+        refuseIfNotOurs();
         Path unfinished = importing.resolve("member");
         if (disk.exists(unfinished)) {
             DataDirectory.lock(unfinished, dataDir).close();
@@ -96,11 +102,23 @@ final class EtcdImport {
             return;
         }
         LOGGER.info("importing the data of etcd data-dir={}", dataDir);
-        refuseMountPoint();
-        refuseEarlierLog();
-        try (EtcdMember etcd = EtcdMember.open(config, ImportPlaces.database(member))) {
+        try (EtcdMember etcd = openEtcd()) {
             make(etcd);
         }
+    }
+
+    private void refuseIfNotOurs() throws StartException, IOException {
+        if (disk.exists(places.returning())) {
+            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
+                    + " run jangada back-to-etcd again");
+        }
+        refuseIfEtcdRuns();
+    }
+
+    private EtcdMember openEtcd() throws StartException, IOException {
+        refuseMountPoint();
+        refuseEarlierLog();
+        return EtcdMember.open(config, ImportPlaces.database(member));
     }
 
     /* etcd locks the files of its log with a kind of lock that other processes can see (etcd: lock_linux.go). */
@@ -120,15 +138,9 @@ final class EtcdImport {
     private boolean maybeResume() throws StartException, IOException {
         DirectoryLock lock = DataDirectory.lock(imported, dataDir);
         try {
-            Path kept = places.latest(ImportPlaces.KEPT_ETCD);
-            if (DirectoryMove.isMoved(member, kept)) {
-                places.requireEtcdLog(kept);
-                finish(kept);
-                return true;
-            }
-            // Earlier releases began step 3 before step 2 was durable.
-            if (places.isLogApart() && !ImportPlaces.etcdLog(places.keptLog()).isEmpty()) {
-                finish(places.next(ImportPlaces.KEPT_ETCD));
+            Optional<Path> kept = keptByInterruptedImport();
+            if (kept.isPresent()) {
+                finish(kept.get());
                 return true;
             }
             DirectoryMove.rename(imported, importing);
@@ -137,6 +149,19 @@ final class EtcdImport {
         } finally {
             lock.close();
         }
+    }
+
+    /** Where an interrupted import keeps etcd's member; empty if etcd could still run. */
+    private Optional<Path> keptByInterruptedImport() throws StartException, IOException {
+        Path kept = places.latest(ImportPlaces.KEPT_ETCD);
+        if (DirectoryMove.isMoved(member, kept)) {
+            places.requireEtcdLog(kept);
+            return Optional.of(kept);
+        }
+        // Earlier releases began step 3 before step 2 was durable.
+        return places.isLogApart() && !ImportPlaces.etcdLog(places.keptLog()).isEmpty()
+                ? Optional.of(places.next(ImportPlaces.KEPT_ETCD))
+                : Optional.empty();
     }
 
     /* No directory can be renamed to a mount point (rename(2): EBUSY), so the last step would fail at each start. */

@@ -391,7 +391,7 @@ public final class EtcdServer implements AutoCloseable {
                         limits.sizeStepBytes()));
     }
 
-    private static void refuseIfRemoved(MvccStore store, long self) throws StartException {
+    static void refuseIfRemoved(MvccStore store, long self) throws StartException {
         try (ReadView view = store.view()) {
             if (Members.removed(view).contains(self)) {
                 throw new StartException(Ending.removedLine(self));

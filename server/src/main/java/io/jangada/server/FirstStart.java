@@ -45,6 +45,21 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
         return joining(complete).founder(DataDirectory.Identity.of(complete));
     }
 
+    /** Throws if {@link #identity} would be refused now. It only asks: it does not register this member. */
+    void look() throws StartException {
+        check();
+        if (config.bootstrap() instanceof Bootstrap.Registry registry) {
+            requireNewCluster();
+            try {
+                new Registry(registry.config()).check(DataDirectory.Identity.of(config).memberId());
+            } catch (DiscoveryException refused) {
+                throw new StartException(String.valueOf(refused.getMessage()), refused);
+            }
+        } else {
+            DataDirectory.Identity ignored = identity();
+        }
+    }
+
     private Joining joining(ServerConfig complete) {
         return new Joining(complete, inquiry, EtcdServer.GROUP, patience);
     }
@@ -64,11 +79,15 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
         }
     }
 
-    private String joinRegistry(RegistryConfig registry) throws DiscoveryException, StartException {
+    private void requireNewCluster() throws StartException {
         if (config.initialClusterState() != InitialClusterState.NEW) {
             throw new StartException("--initial-cluster-state is existing, but --discovery-token"
                     + " is for new clusters: name the members in --initial-cluster");
         }
+    }
+
+    private String joinRegistry(RegistryConfig registry) throws DiscoveryException, StartException {
+        requireNewCluster();
         return new Registry(registry).join(DataDirectory.Identity.of(config).memberId(),
                 config.initialAdvertisePeerUrls().stream()
                         .map(url -> config.name() + "=" + url)

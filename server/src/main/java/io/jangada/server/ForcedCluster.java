@@ -12,8 +12,6 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.EmptyState;
 import io.jangada.wal.WalConfig;
-import io.jangada.wal.WalIdentity;
-import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -51,8 +49,30 @@ public final class ForcedCluster {
                 force(config, data);
             }
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw new StartException("cannot force a new cluster: "
-                    + StartException.because(failed).getMessage(), failed);
+            throw refusal(failed);
+        }
+    }
+
+    /** Throws if the member's state is unreliable, or it has no intact log. Changes nothing. */
+    static void check(ServerConfig config, DataDirectory.Identity identity) throws StartException {
+        try {
+            refuseUnreliableState(config);
+            StoredData.state(config).close();
+            SoleVoter.requireLog(StoredData.host(config, identity), EtcdServer.GROUP);
+        } catch (IOException | RuntimeException | LinkageError failed) {
+            throw refusal(failed);
+        }
+    }
+
+    private static StartException refusal(Throwable failed) {
+        return new StartException("cannot force a new cluster: "
+                + StartException.because(failed).getMessage(), failed);
+    }
+
+    private static void refuseUnreliableState(ServerConfig config) throws IOException {
+        if (Quarantine.distrusts(config.dataDir().resolve("member"))) {
+            throw new IOException("the state in " + config.dataDir()
+                    + " is not reliable: the member was about to rebuild it from the others");
         }
     }
 
@@ -65,14 +85,9 @@ public final class ForcedCluster {
 
     private static void force(ServerConfig config, DataDirectory data) throws IOException {
         Path directory = config.dataDir().resolve("member");
-        if (Quarantine.distrusts(directory)) {
-            throw new IOException("the state in " + config.dataDir()
-                    + " is not reliable: the member was about to rebuild it from the others");
-        }
+        refuseUnreliableState(config);
         DataDirectory.Identity identity = data.identity();
-        StoppedHost host = new StoppedHost(new FileDisk(),
-                new WalIdentity(identity.clusterId(), identity.memberId()), config.walDir(),
-                directory.resolve("snap"));
+        StoppedHost host = StoredData.host(config, identity);
         long uncommittedCount;
         try (MvccStore store = open(directory.resolve("db"))) {
             EmptyState.begin(store, host.disk(), config.walDir(), host.identity(),

@@ -47,6 +47,7 @@ final class Joining {
      */
     record Patience(Duration member, Duration answer) {
         static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(5));
+        static final Patience ONE_ROUND = new Patience(Duration.ZERO, DEFAULT.answer());
     }
 
     /** What the member at {@code from} says of its cluster. */

@@ -27,6 +27,7 @@ final class MemberTls {
     private final ServerConfig config;
     private final Executor blocking;
     private final Map<String, TlsContexts> opened = new HashMap<>();
+    private final Path selfSigned;
 
     /**
      * The TLS contexts of {@code config}.
@@ -34,6 +35,12 @@ final class MemberTls {
      * @param blocking reads changed files again
      */
     MemberTls(ServerConfig config, Executor blocking) {
+        this(config, blocking, config.dataDir().resolve(SELF_SIGNED));
+    }
+
+    /** The same with another directory for the certificates that the member makes for itself. */
+    MemberTls(ServerConfig config, Executor blocking, Path selfSigned) {
+        this.selfSigned = selfSigned;
         this.config = config;
         this.blocking = blocking;
     }
@@ -68,7 +75,7 @@ final class MemberTls {
             case TlsSide.Plain ignored -> Optional.empty();
             case TlsSide.Files(PeerTls tls) -> Optional.of(open(name, tls));
             case TlsSide.SelfMade made -> {
-                Path directory = config.dataDir().resolve(SELF_SIGNED).resolve(name);
+                Path directory = selfSigned.resolve(name);
                 new FileDisk().createDirectories(directory); // Only its owner may read it.
                 yield Optional.of(open(name, SelfSigned
                         .in(directory, hosts, made.validity(), InstantSource.system())

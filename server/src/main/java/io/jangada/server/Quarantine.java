@@ -57,12 +57,25 @@ final class Quarantine {
      * @throws IOException if the disk fails, or the file is damaged
      */
     Quarantine(Path directory, Path walDirectory) throws IOException {
-        this.directory = directory;
-        file = new TwinFile(directory, FILE);
+        this(directory);
         if (file.exists()) {
-            read();
+            file.mend(read());
             carryOut(walDirectory);
         }
+    }
+
+    private Quarantine(Path directory) {
+        this.directory = directory;
+        file = new TwinFile(directory, FILE);
+    }
+
+    /** The recorded step in {@code directory}, which is not carried out. Changes nothing. */
+    static Quarantine recorded(Path directory) throws IOException {
+        Quarantine recorded = new Quarantine(directory);
+        if (recorded.file.exists()) {
+            String ignored = recorded.read();
+        }
+        return recorded;
     }
 
     /** Whether the data in {@code directory} must be rebuilt, or is being rebuilt. Changes nothing. */
@@ -132,7 +145,8 @@ final class Quarantine {
         }
     }
 
-    private void read() throws IOException {
+    /** Reads the step and the URLs, and returns the text of the file. */
+    private String read() throws IOException {
         String text = file.read().orElseThrow(
                 () -> new IOException(file.path() + " is damaged, and so is its copy"));
         List<String> lines = text.lines().toList();
@@ -142,6 +156,6 @@ final class Quarantine {
         peerUrls = lines.stream().skip(1).map(line -> line.split(" ", 2))
                 .collect(Collectors.toUnmodifiableMap(parts -> Long.parseUnsignedLong(parts[0], 16),
                         parts -> List.of(parts[1].split(",", -1))));
-        file.mend(text);
+        return text;
     }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,11 +71,7 @@ final class StateRepair {
         try {
             opened = openOnce(backend);
         } catch (CorruptBackendException damaged) {
-            if (earlierPeerUrls().size() <= 1) {
-                throw new StartException("the state is damaged, and this member began alone:"
-                        + " restore a backup, or, if others joined since, remove this member"
-                        + " and add it again (" + damaged.getMessage() + ")", damaged);
-            }
+            requireOthers(earlierPeerUrls(), damaged);
             LOGGER.error("the state cannot be read", damaged);
             quarantine.setStateAside(earlierPeerUrls());
             opened = openOnce(backend);
@@ -93,14 +90,33 @@ final class StateRepair {
      * @throws StartException if the log is damaged, and this member is alone
      */
     RaftHost open(RaftHostBuilder host) throws StartException, IOException {
-        boolean isAlone = peerUrls().size() <= 1;
+        boolean isAlone = isAlone(peerUrls());
         try {
             return host.damagedLog(isAlone ? DamagedLog.REFUSE : DamagedLog.REJOIN).open();
         } catch (WalCorruptException damaged) {
-            throw new StartException("the log is damaged, and this member is alone: nothing was"
-                    + " changed; keep the data directory, and restore a backup ("
-                    + damaged.getMessage() + ")", damaged);
+            throw irreparable(damaged);
         }
+    }
+
+    /** Throws unless {@code peerUrls} has another member, whose state can replace the {@code damaged} one. */
+    static void requireOthers(Map<Long, List<String>> peerUrls, CorruptBackendException damaged)
+            throws StartException {
+        if (isAlone(peerUrls)) {
+            throw new StartException("the state is damaged, and this member began alone:"
+                    + " restore a backup, or, if others joined since, remove this member"
+                    + " and add it again (" + damaged.getMessage() + ")", damaged);
+        }
+    }
+
+    /** The refusal of a member that has a {@code damaged} log, and nobody to replace it. */
+    static StartException irreparable(WalCorruptException damaged) {
+        return new StartException("the log is damaged, and this member is alone: nothing was"
+                + " changed; keep the data directory, and restore a backup ("
+                + damaged.getMessage() + ")", damaged);
+    }
+
+    static boolean isAlone(Map<Long, List<String>> peerUrls) {
+        return peerUrls.size() <= 1;
     }
 
     private MvccStore openOnce(
@@ -117,16 +133,22 @@ final class StateRepair {
     /** The peer URLs of all members, by ID: the current ones in the store if there are any, otherwise earlier ones. */
     Map<Long, List<String>> peerUrls() {
         MvccStore present = store;
-        Map<Long, List<String>> stored = present == null ? Map.of() : storedPeerUrls(present);
-        return stored.containsKey(identity.memberId()) ? stored : earlierPeerUrls();
+        return peerUrls(identity, quarantine, present == null ? Map.of() : storedPeerUrls(present));
     }
 
     private Map<Long, List<String>> earlierPeerUrls() {
-        Map<Long, List<String>> setAside = quarantine.peerUrls();
-        return setAside.containsKey(identity.memberId()) ? setAside : identity.peerUrls();
+        return peerUrls(identity, quarantine, Map.of());
     }
 
-    private static Map<Long, List<String>> storedPeerUrls(MvccStore store) {
+    /** The newest list that has this member: the {@code stored} one, the one from before a rebuild, or the initial one. */
+    static Map<Long, List<String>> peerUrls(DataDirectory.Identity identity, Quarantine quarantine,
+            Map<Long, List<String>> stored) {
+        return Stream.of(stored, quarantine.peerUrls())
+                .filter(urls -> urls.containsKey(identity.memberId())).findFirst()
+                .orElse(identity.peerUrls());
+    }
+
+    static Map<Long, List<String>> storedPeerUrls(MvccStore store) {
         Map<Long, List<String>> stored = new TreeMap<>();
         try (ReadView view = store.view()) {
             Members.all(view).forEach(member -> stored.put(member.getID(),

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
     "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
     "                             certificates, pauses, versions, clocks",
     "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
-    "                             directory, fsync, clock, open files, ports, names, certificates",
+    "                             data, disk, clock, open files, ports, names, certificates, cluster",
     "",
     "Exit code: 0 if all is well, 1 for a problem, 3 for warnings only."}, mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {

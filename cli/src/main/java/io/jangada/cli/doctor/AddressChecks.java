@@ -2,6 +2,7 @@
 package io.jangada.cli.doctor;
 
 import io.jangada.server.Preflight;
+import io.jangada.server.StartException;
 import io.jangada.server.config.Bootstrap;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.InitialClusterState;
@@ -17,7 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a member's ports, and the names by which the members find each other. It connects to no other machine. Blocks for the DNS. */
+/**
+ * Checks a member's ports, and the names by which the members find each other. Before a first start, it also asks the other members, as the
+ * start would. Blocks for the DNS and for their answers.
+ */
 final class AddressChecks {
     private final Preflight preflight;
     private final ServerConfig config;
@@ -31,7 +35,21 @@ final class AddressChecks {
     }
 
     List<Finding> run() {
-        return Stream.concat(ports().stream(), names().stream()).toList();
+        List<Finding> names = names();
+        // With a wrong name, the questions would go to the wrong machine.
+        boolean canAsk = isFirstStart && names.stream().allMatch(
+                one -> one.level() == Finding.Level.OK || one.check().equals("quorum"));
+        return Stream.of(ports(), names, canAsk ? joining() : List.<Finding>of())
+                .flatMap(List::stream).toList();
+    }
+
+    private List<Finding> joining() {
+        try {
+            preflight.checkJoining();
+            return List.of(Finding.ok("cluster", "nobody refuses this member"));
+        } catch (StartException refused) {
+            return List.of(StartChecks.refusal("cluster", refused));
+        }
     }
 
     private List<Finding> ports() {

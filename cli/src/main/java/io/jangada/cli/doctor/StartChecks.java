@@ -8,10 +8,11 @@ import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
+import io.jangada.server.config.TlsSide;
 import io.jangada.server.config.TracingConfig;
+import io.jangada.server.internal.health.CertificateRule;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -21,8 +22,6 @@ import java.util.Optional;
 
 /** Checks whether a member can start on this machine with its flags, and will run well. It leaves no file behind. Used by one thread. */
 public final class StartChecks {
-    private static final Duration RENEWAL_TIME = Duration.ofDays(30);
-
     private final ServerConfig config;
     private final InstantSource clock;
     private final Preflight preflight;
@@ -41,7 +40,7 @@ public final class StartChecks {
             var unusedOptions = ServerOptions.of(flags);
             var unusedTracing = TracingConfig.of(flags);
             checks.flags(flags);
-            return checks.machine();
+            return checks.machine(flags.bool("force-new-cluster"));
         } catch (ConfigException invalid) {
             return new Findings(List.of(invalid(invalid)));
         }
@@ -61,31 +60,52 @@ public final class StartChecks {
                 .toList(), Finding.ok("flags", "the member accepts them")));
     }
 
-    private Findings machine() {
-        boolean isFirstStart = data();
+    private Findings machine(boolean forces) {
+        boolean isFirstStart = data(forces);
         found.addAll(new DiskChecks(config).run());
         found.addAll(ClockChecks.run(config.walDir(), clock.instant(), ClockChecks.source()));
         found.add(files(preflight.connectionsPossible(), config.limits().connectionsMax()));
         found.addAll(new AddressChecks(preflight, isFirstStart).run());
-        certificate("clients", preflight::clientCertificate);
-        certificate("peers", preflight::peerCertificate);
+        certificate("clients", config.tls().clients(), preflight::clientCertificate);
+        certificate("peers", config.tls().peers(), preflight::peerCertificate);
         return new Findings(found);
     }
 
     /** Returns whether the member would begin without data. */
-    private boolean data() {
+    private boolean data(boolean forces) {
+        boolean isFirstStart;
         try {
-            boolean isFirstStart = preflight.isFirstStart();
-            found.add(Finding.ok("data", config.dataDir() + (isFirstStart
-                    ? " has no member yet"
-                    : " has a member, which will ignore the --initial-... flags")));
-            return isFirstStart;
+            isFirstStart = preflight.isFirstStart();
         } catch (StartException | IOException unusable) {
             found.add(Finding.problem("data", String.valueOf(unusable.getMessage()),
                     "Give each member its own --data-dir, and run this check as the member's user."
                             + " If the member runs, check it with: jangada doctor"));
             return false;
         }
+        try {
+            if (forces) {
+                preflight.checkForcing();
+            }
+            found.addAll(Findings.or(preflight.checkData().stream().map(StartChecks::loss).toList(),
+                    Finding.ok("data", config.dataDir() + (isFirstStart
+                            ? " has no member yet"
+                            : " has a member, which will ignore the --initial-... flags"))));
+        } catch (StartException refused) {
+            found.add(refusal("data", refused));
+        }
+        return isFirstStart;
+    }
+
+    private static Finding loss(String what) {
+        return Finding.warning("data", what,
+                "Check the disk. The member starts, sets that data aside, and gets it from the"
+                        + " others, which must run.");
+    }
+
+    static Finding refusal(String check, StartException refused) {
+        return Finding.problem(check, String.valueOf(refused.getMessage()),
+                "A start ends with this line. See docs/troubleshooting.md: \"The member does not"
+                        + " start\".");
     }
 
     static Finding files(int connectionsPossible, int connectionsMax) {
@@ -103,9 +123,15 @@ public final class StartChecks {
         Optional<Instant> expiry() throws IOException, CertificateException;
     }
 
-    private void certificate(String side, CertificateCheck check) {
+    private void certificate(String side, TlsSide files, CertificateCheck check) {
         try {
-            check.expiry().ifPresent(expiry -> found.add(expiry(side, expiry)));
+            Optional<Instant> expiry = check.expiry();
+            if (expiry.isPresent()) {
+                List<Finding> dates = CertificateRule.judgeFiles(config.name(), side, files, clock)
+                        .stream().map(Finding::of).toList();
+                found.addAll(Findings.or(dates, Finding.ok("certificates", "the one for "
+                        + side + " expires at " + expiry.get().truncatedTo(ChronoUnit.SECONDS))));
+            }
         } catch (IOException unusable) {
             found.add(Finding.problem("certificates", "for " + side + ": " + unusable.getMessage(),
                     "Name a PEM certificate and its unencrypted key that this user may read."));
@@ -115,14 +141,5 @@ public final class StartChecks {
                     "Get a new certificate from a trusted authority, with all advertised hosts"
                             + " as alternative names."));
         }
-    }
-
-    private Finding expiry(String side, Instant expiry) {
-        String fact = "the one for " + side + " expires at "
-                + expiry.truncatedTo(ChronoUnit.SECONDS);
-        return expiry.isAfter(clock.instant().plus(RENEWAL_TIME))
-                ? Finding.ok("certificates", fact)
-                : Finding.warning("certificates", fact,
-                        "Renew it. A running member reads the new files by itself.");
     }
 }

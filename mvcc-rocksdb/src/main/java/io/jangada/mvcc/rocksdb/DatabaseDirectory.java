@@ -74,7 +74,7 @@ final class DatabaseDirectory {
         if (isNew) {
             make();
         } else {
-            look(options, tables);
+            look.accept(readMeta(options, tables));
         }
         options.setCreateIfMissing(isNew);
         Reserve reserve = new Reserve(directory);
@@ -92,6 +92,12 @@ final class DatabaseDirectory {
         }
         reserve.fill();
         return database;
+    }
+
+    /** A copy of the rows of {@link Table#META}, which is empty if there is no database. Changes nothing, and throws as {@link #open}. */
+    Backend meta(DBOptions options, List<ColumnFamilyDescriptor> tables)
+            throws IOException, RocksDBException {
+        return isNew() ? new MemoryBackend() : readMeta(options, tables);
     }
 
     /* Whether there is no database yet. There may be files of an interrupted creation. */
@@ -127,10 +133,10 @@ final class DatabaseDirectory {
     }
 
     /*
-     * Fails in the same way as opening the database and the owner's first reads would, but changes
+     * Fails in the same way as opening the database would, but changes
      * nothing. RocksDB itself writes and deletes some files before it has checked the others.
      */
-    private void look(DBOptions options, List<ColumnFamilyDescriptor> tables)
+    private Backend readMeta(DBOptions options, List<ColumnFamilyDescriptor> tables)
             throws RocksDBException {
         Set<String> present = new HashSet<>();
         try (Options any = new Options()) {
@@ -158,7 +164,7 @@ final class DatabaseDirectory {
         }
         Backend copy = new MemoryBackend();
         copy.write(meta);
-        look.accept(copy);
+        return copy;
     }
 
     private static void readAll(RocksDB database, ColumnFamilyHandle table, Batch into)

@@ -206,6 +206,28 @@ public final class RocksBackend implements Backend {
         }
     }
 
+    /**
+     * Reads the rows of {@link Table#META} into a backend in memory, and changes no file. The result is empty if there is no database in
+     * {@code directory}. Nobody may write to the database meanwhile. Blocks.
+     *
+     * @throws BackendException as {@link #open(Path, RocksLimits)}
+     */
+    public static Backend readMeta(Path directory, RocksLimits limits) {
+        NativeLibrary.load();
+        try (Cache cache = new LRUCache(limits.blockCacheBytes());
+                BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
+                DBOptions options = options(limits)) {
+            List<ColumnFamilyDescriptor> descriptors = descriptors(cache, filter, limits);
+            try {
+                return new DatabaseDirectory(directory, ignored -> {}).meta(options, descriptors);
+            } finally {
+                descriptors.forEach(descriptor -> descriptor.getOptions().close());
+            }
+        } catch (RocksDBException | IOException failed) {
+            throw RocksFailures.opening(directory.toString(), failed);
+        }
+    }
+
     /*
      * How long RocksDB stalls a write of this size. While merges lag behind, it only accepts a
      * limited number of bytes per second. It counts a refused attempt like a write, so the next

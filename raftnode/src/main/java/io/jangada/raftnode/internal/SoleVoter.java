@@ -52,9 +52,7 @@ public final class SoleVoter {
      */
     public static long make(StoppedHost host, WalConfig config, long group, StateMachine<?> machine,
             Decision decision) throws IOException {
-        if (!hasLog(host, group)) {
-            throw new IOException("the member has no log in " + host.walDirectory());
-        }
+        requireLog(host, group);
         try (Wal wal = Wal.openLazily(host.disk(), host.walDirectory(), config, host.identity(),
                 Runnable::run);
                 SnapshotStore snapshots = SnapshotStore.open(host.disk(), host.snapshotDirectory(),
@@ -89,11 +87,14 @@ public final class SoleVoter {
         }
     }
 
-    /* Opening would create a log, and so hide from the next start that the member has lost it. */
-    private static boolean hasLog(StoppedHost host, long group) throws IOException {
-        return !host.disk().list(host.walDirectory()).isEmpty()
-                && Wal.readLazily(host.disk(), host.walDirectory(), WalConfig.DEFAULT,
-                        host.identity(), group).lastIndex() > 0;
+    /**
+     * Throws unless the member has an intact log. Changes nothing: opening would create a log, and so hide from the next start that the
+     * member has lost it.
+     */
+    public static void requireLog(StoppedHost host, long group) throws IOException {
+        if (!host.hasLog(group)) {
+            throw new IOException("the member has no log in " + host.walDirectory());
+        }
     }
 
     /* A learner becomes a voter first, since no change may remove the last voter. */

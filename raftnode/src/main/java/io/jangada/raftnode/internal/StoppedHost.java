@@ -7,6 +7,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.membership.AddressFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -25,6 +26,22 @@ import java.util.List;
  */
 public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         Path snapshotDirectory) {
+
+    /** Whether this member was the only voter of one of its groups. Then no peer can replace a damaged log. Changes nothing. */
+    public boolean isOnlyVoter() throws IOException {
+        return AddressFile.anyOfOnlyVoter(disk, AddressFile.directoryBeside(snapshotDirectory));
+    }
+
+    /**
+     * Reads the whole log, and changes nothing.
+     *
+     * @return whether it has an entry of {@code group}
+     * @throws IOException as {@link Wal#open}
+     */
+    public boolean hasLog(long group) throws IOException {
+        return !disk.list(walDirectory).isEmpty() && Wal
+                .readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group).lastIndex() > 0;
+    }
 
     /**
      * Recovers {@code machine} as a start would, and then applies the rest of the group's log, {@linkplain LogTail committed or not}. Works

@@ -42,6 +42,11 @@ public final class AddressFile {
         this.path = path;
     }
 
+    /** The directory of these files, for a host that keeps its snapshots in {@code snapshotDirectory}. */
+    public static Path directoryBeside(Path snapshotDirectory) {
+        return snapshotDirectory.resolveSibling("peers");
+    }
+
     /**
      * Whether this member was the only voter of a group whose file is in {@code directory}, when
      * that file was written last.

@@ -57,7 +57,7 @@ public final class Registry {
      * @throws DiscoveryException if the cluster is already complete or has no size, or the registry refuses the user
      */
     public String join(long memberId, String entry) throws DiscoveryException {
-        String key = members() + Long.toHexString(memberId);
+        String key = key(memberId);
         try (RegistryClient client = new RegistryClient(config)) {
             requirePlace(read(client), key);
             attempt("register this member", () -> {
@@ -88,6 +88,26 @@ public final class Registry {
         }
     }
 
+    /**
+     * Asks once whether {@link #join} would find a place for this member. Writes nothing.
+     *
+     * @throws DiscoveryException as {@link #join}, and if the registry does not answer
+     */
+    public void check(long memberId) throws DiscoveryException {
+        try (RegistryClient client = new RegistryClient(config)) {
+            requirePlace(entries(client), key(memberId));
+        } catch (StatusRuntimeException failed) {
+            throw new DiscoveryException("discovery: the registry does not answer: "
+                    + line(failed.getStatus()), failed);
+        } catch (IllegalArgumentException unusable) {
+            throw new DiscoveryException("discovery: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private String key(long memberId) {
+        return members() + Long.toHexString(memberId);
+    }
+
     private String members() {
         return PREFIX + config.token() + "/members/";
     }
@@ -100,11 +120,13 @@ public final class Registry {
     }
 
     private Entries read(RegistryClient client) throws DiscoveryException, InterruptedException {
-        return attempt("look for members", () -> {
-            int size = size(client);
-            RangeResponse found = client.getAll(members());
-            return new Entries(size, found.getHeader().getRevision(), found.getKvsList());
-        });
+        return attempt("look for members", () -> entries(client));
+    }
+
+    private Entries entries(RegistryClient client) throws DiscoveryException {
+        int size = size(client);
+        RangeResponse found = client.getAll(members());
+        return new Entries(size, found.getHeader().getRevision(), found.getKvsList());
     }
 
     private int size(RegistryClient client) throws DiscoveryException {

@@ -2,18 +2,36 @@
 package io.jangada.server.internal.health;
 
 import io.jangada.network.tls.KnownCertificate;
+import io.jangada.network.tls.OwnCertificates;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.server.config.TlsSide;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Judges when certificates and authorities end, for a running member and for one before its start. Pure. */
+/** Judges when certificates and authorities end, for a running member and for one before its start. Stateless. */
 public final class CertificateRule {
     /** A certificate gets a warning so long before it expires. */
     static final Duration RENEWAL_TIME = Duration.ofDays(30);
     private static final String RELOADS = " A running member reads the new files by itself.";
 
     private CertificateRule() {}
+
+    /**
+     * Reads and judges the {@code files} of a member that does not run. Blocks.
+     *
+     * @throws IOException if a file is missing or invalid
+     */
+    public static List<Finding> judgeFiles(String owner, String side, TlsSide files,
+            InstantSource clock) throws IOException {
+        return files instanceof TlsSide.Files(PeerTls tls)
+                ? judge(owner, side, new OwnCertificates(tls, clock).certificates(),
+                        clock.instant())
+                : List.of();
+    }
 
     /**
      * What is wrong with {@code all} at {@code now}.

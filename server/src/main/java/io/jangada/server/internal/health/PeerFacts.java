@@ -30,7 +30,7 @@ record PeerFacts(String name, String failure, int version) {
             Map.entry("belong to different", RESTORED),
             Map.entry("restored members has not started", "Start the other restored members."),
             Map.entry("does not speak TLS", MIXED_TLS), Map.entry("may want TLS", MIXED_TLS),
-            Map.entry("speaks TLS", MIXED_TLS),
+            Map.entry("speaks TLS", MIXED_TLS), Map.entry("in the TLS handshake", MIXED_TLS),
             Map.entry("certificate is out of date",
                     "Renew the other member's certificate, or correct the clocks."),
             Map.entry("certificate is not accepted",
