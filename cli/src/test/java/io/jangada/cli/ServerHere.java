@@ -43,6 +43,10 @@ final class ServerHere implements AutoCloseable {
         return all;
     }
 
+    String endpoint() {
+        return endpoint;
+    }
+
     List<String> flags() {
         return flags;
     }
