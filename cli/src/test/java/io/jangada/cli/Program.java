@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /** Runs programs to their end: the built distribution and etcdctl. */
 final class Program {
@@ -47,13 +48,23 @@ final class Program {
 
     /** Runs a command in this JVM, which is faster. Only for commands that end on their own, and one at a time. */
     static Result here(String... arguments) {
-        Transcript.Ran ran = inThisJvm("", List.of(arguments));
+        return capture(() -> Main.run(arguments));
+    }
+
+    /** The same for a part of the program, which returns the exit code. */
+    static Result capture(IntSupplier command) {
+        Transcript.Ran ran = inThisJvm("", command);
         return new Result(ran.exitCode(),
                 ran.out().toStringUtf8() + ran.error());
     }
 
     /** Runs a command in this JVM with {@code input} on standard input. Returns output and errors separately. */
     static Transcript.Ran inThisJvm(String input, List<String> arguments) {
+        return inThisJvm(input, () -> Main.run(arguments.toArray(new String[0])));
+    }
+
+    /** The same for a part of the program. */
+    static Transcript.Ran inThisJvm(String input, IntSupplier command) {
         PrintStream realOut = System.out;
         PrintStream realError = System.err;
         InputStream realIn = System.in;
@@ -63,7 +74,7 @@ final class Program {
         System.setErr(new PrintStream(error, true, StandardCharsets.UTF_8));
         System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
         try {
-            int exitCode = Main.run(arguments.toArray(new String[0]));
+            int exitCode = command.getAsInt();
             return new Transcript.Ran(exitCode, ByteString.copyFrom(out.toByteArray()),
                     error.toString(StandardCharsets.UTF_8));
         } finally {

@@ -1,0 +1,258 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.jangada.mvcc.ApplyBatch;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.internal.AppliedRecord;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/** The rows of docs/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT}. */
+class RowsOfStartsIT {
+    private static final String EXISTING = "--initial-cluster-state=existing";
+    private static final String SIZE = "/_etcd/registry/t/_config/size";
+
+    /** The launcher has a mount namespace of its own, in which the usual folders have no JDK. */
+    @Row("needs a JDK 21 or later")
+    void noJava(Scene scene) {
+        String hide = "for d in /usr/lib/jvm /usr/java /opt; do [ ! -d $d ] || mount -t tmpfs none $d;"
+                + " done; ! command -v java && exec \"$@\"";
+        Function<List<String>, Program.Result> withoutJava = command -> Program.run(
+                Map.of("JAVA_HOME", "/none", "HOME", "/none", "PATH", "/usr/bin:/bin"),
+                Stream.concat(Stream.of("unshare", "--mount", "sh", "-ec", hide, "sh"),
+                        command.stream()).toList());
+        assumeTrue(Program.isInstalled("unshare")
+                && withoutJava.apply(List.of("test", "-x", Program.path())).exitCode() == 0,
+                "the JDK cannot be hidden here");
+
+        scene.shows(withoutJava.apply(List.of(Program.path(), "server", "--help")).output());
+        scene.assertSays(
+                withoutJava.apply(List.of(Program.path(), "doctor", "server", "--help")).output());
+    }
+
+    @Row("cannot listen on …")
+    void busyPort(Scene scene) throws Exception {
+        var busy = scene.own(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+
+        scene.assertRefused(
+                scene.host("m1", "--listen-client-urls=http://127.0.0.1:" + busy.getLocalPort()));
+    }
+
+    @Row("data directory … is in use by another process")
+    void directoryInUse(Scene scene) throws Exception {
+        Host first = scene.host("m1").serve();
+        Host second = scene.host("m1", "--data-dir=" + first.path(""));
+        String report = Program.capture(() -> DoctorServerCommand.execute(second.flags())).output();
+
+        scene.shows(second.refusal());
+
+        scene.assertSays(report);
+    }
+
+    @Row("data directory … cannot be used")
+    void directoryIsAFile(Scene scene) throws Exception {
+        Host host = scene.host("m1");
+        Files.createFile(host.path(""));
+        Program.Result report = scene.doctorServer(host);
+
+        scene.shows(host.refusal());
+
+        scene.assertSays(report.output());
+    }
+
+    @Row("… belongs to …, but this is …")
+    void logOfAnotherMember(Scene scene) throws Exception {
+        Host own = scene.host("m1").serve();
+        Host other = scene.host("m2").serve();
+        own.close();
+        other.close();
+
+        scene.assertRefused(own.set("--wal-dir=" + other.path("member/wal")));
+    }
+
+    @Row("has data that is not Jangada's")
+    void foreignData(Scene scene) throws Exception {
+        Host host = scene.host("m1");
+        Files.createDirectories(host.path("member/photos"));
+
+        scene.assertRefused(host);
+    }
+
+    @Row("--initial-cluster has …, which is another address")
+    void ownUrlDiffers(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1").knows(List.of(scene.host("m1"))));
+    }
+
+    @Row("the member at … belongs to cluster …, not to the new one of --initial-cluster and --initial-cluster-token")
+    void newClusterBesideAnOldOne(Scene scene) throws Exception {
+        Host old = scene.host("m1").serve();
+        Host host = scene.host("m2");
+
+        scene.assertRefused(host.knows(List.of(old, host)));
+    }
+
+    @Row.Slow
+    @Row("cannot join: … knows no member at …")
+    void notAdded(Scene scene) throws Exception {
+        Host old = scene.host("m1").serve();
+        Host host = scene.host("m2", EXISTING);
+
+        scene.assertRefused(host.knows(List.of(old, host)));
+    }
+
+    @Row("names no other member to ask")
+    void nobodyToJoin(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1", EXISTING));
+    }
+
+    @Row("discovery: size key not found")
+    void registryWithoutSize(Scene scene) throws Exception {
+        scene.assertRefused(discovering(scene, scene.host("registry").serve()));
+    }
+
+    @Row("discovery: cluster is full")
+    void registryIsFull(Scene scene) throws Exception {
+        Host registry = scene.host("registry").serve();
+        registry.put(SIZE, "1");
+        Host first = discovering(scene, registry);
+        assertThat(scene.doctorServer(first).output()).contains("nobody refuses this member");
+        assertThat(registry.run("get", "/", "--prefix", "--keys-only").strip())
+                .as("the doctor registers nobody").isEqualTo(SIZE);
+        first.serve();
+
+        scene.assertRefused(discovering(scene, registry));
+    }
+
+    private static Host discovering(Scene scene, Host registry) throws IOException {
+        return scene.host("m1", "--discovery-token=t", "--discovery-dial-timeout=60s",
+                "--discovery-request-timeout=60s", "--discovery-endpoints=" + registry.endpoint());
+    }
+
+    @Row("has been permanently removed from the cluster")
+    void removed(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3, "--strict-reconfig-check=false");
+        Host leader = RowsOfPeersIT.leader(hosts);
+        String id = leader.id();
+        Scene.await("the removal", () -> {
+            leader.attempt("member", "remove", id, "--command-timeout=2s");
+            return leader.hasEnded();
+        });
+        leader.close();
+
+        scene.assertRefused(leader);
+    }
+
+    @Row("but this program reads")
+    void newerIdentity(Scene scene) throws Exception {
+        Host host = scene.host("m1").serve();
+        host.close();
+        String lines = "jangada-member 99\n";
+        CRC32C checksum = new CRC32C();
+        checksum.update(lines.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(host.path("member/identity"),
+                lines + Long.toHexString(checksum.getValue()) + "\n");
+
+        scene.assertRefused(host);
+    }
+
+    @Row("but this program knows")
+    void newerState(Scene scene) throws Exception {
+        Host host = scene.host("m1").serve();
+        host.close();
+        try (MvccStore store = MvccStore
+                .open(RocksBackend.open(host.path("member/db"), RocksLimits.DEFAULT))) {
+            ApplyBatch batch = store.beginBatch();
+            batch.putMeta(AppliedRecord.NAME,
+                    AppliedRecord.encode(AppliedState.NONE, Applier.VERSION + 1));
+            batch.commit();
+            store.persist();
+        }
+
+        scene.assertRefused(host);
+    }
+
+    @Row("found data inconsistency with peers")
+    void differsAtTheStart(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3);
+        Host wrong = hosts.getLast().falsify().set("--feature-gates=InitialCorruptCheck=true");
+        hosts.getFirst().run("get", "key");
+        String report = scene.doctorServer(wrong).output();
+
+        wrong.runToItsEnd();
+
+        assertThat(report).containsPattern("ok +data ");
+        scene.assertDiagnosed(hosts.getFirst());
+    }
+
+    @Row("the log is damaged, and this member is alone")
+    void damagedLogAlone(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.put("later", "write");
+
+        scene.assertRefused(host.damage("member/wal", ".wal", Host.VALUE));
+    }
+
+    @Row("the log is damaged, and this member is alone")
+    void damagedLogOfTheOnlyVoter(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.announce(scene.host("m2"), "--learner");
+
+        scene.assertRefused(host.damage("member/wal", ".wal", Host.VALUE));
+    }
+
+    @Row("the state is damaged, and this member began alone")
+    void damagedStateAlone(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1").serve().damage("member/db", "CURRENT", "MANIFEST"));
+    }
+
+    @Row("is damaged, and so is its copy")
+    void damagedIdentity(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1").serve().damage("member", "identity", "jangada")
+                .damage("member", "identity.copy", "jangada"));
+    }
+
+    @Row("cannot join, since the other members belong to different clusters or restores")
+    void oldMemberBesideARestoredOne(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3);
+        Path snapshot = hosts.get(0).save();
+        hosts.get(0).restore(snapshot).start();
+
+        scene.assertRefused(hosts.get(1).wipe());
+    }
+
+    @Row("cannot force a new cluster")
+    void forcedWithoutALog(Scene scene) throws Exception {
+        Host host = scene.host("m1").serve();
+        host.close();
+        Folders.delete(host.path("member/wal"));
+
+        scene.assertRefused(host.set("--force-new-cluster=true"));
+    }
+
+    /** The directory is as a restore leaves it if it is killed before its last step. */
+    @Row("has an unfinished restore")
+    void unfinishedRestore(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.restore(host.save());
+        Files.move(host.path("member"),
+                Files.createDirectory(host.path("member.restoring")).resolve("member"));
+
+        scene.assertRefused(host);
+    }
+}
