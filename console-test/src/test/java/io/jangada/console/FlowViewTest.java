@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import java.io.IOException;
@@ -88,6 +89,7 @@ class FlowViewTest {
         assertThat(log(page, leader)).hasClass(OLD);
         assertThat(page.locator(".heading .lead"))
                 .hasText(Pattern.compile("^(?!" + leader + ")m. leads"));
+        assertThat(page.locator(".log:not(.old) .progress").getByText("replicate")).hasCount(1);
         Pages.button(page, "The last election").click();
         assertThat(page.locator(".story .title")).containsText("is elected");
         assertThat(walk(page).stream().map(step -> step.replaceAll("^\\S+ \\S+ |\\..*", "")))
@@ -212,6 +214,7 @@ class FlowViewTest {
             Pages.button(page, slow).click();
             assertThat(page.locator("[data-box=WAL] .force")).hasText(SLOW);
             assertThat(log(page, slow).locator(".entry.unstable").first()).isVisible();
+            assertThat(log(page, slow).getByRole(AriaRole.LINK)).containsText("fsync");
             screenshot(page, "slow-disk");
             Pages.button(page, leader).click();
             assertThat(page.locator("[data-box=WAL] .force"))

@@ -1,6 +1,7 @@
 // The logs of all members, side by side on one scale.
 import {fill, h} from "./dom.js";
 import {age, number, role, time} from "./figures.js";
+import {healthOf} from "./health.js";
 import {leaderOf, median} from "./members.js";
 
 /** @import {Seen} from "./members.js" */
@@ -78,7 +79,8 @@ function row(member, leader, scale) {
     h("div", {class: "whose"}, h("strong", null, member.name), " ",
       member.answers && now
         ? [h("span", {class: leader === member ? "chip main" : "chip"}, role(now)),
-          h("div", {class: "quiet"}, "WAL ", h("span", {class: "force"}, time(median(member, one => one.times.wal))))]
+          h("div", {class: "quiet"}, "WAL ", h("span", {class: "force"}, time(median(member, one => one.times.wal)))),
+          now.health?.length ? h("a", {href: "#cluster"}, healthOf(now)) : null]
         : h("div", {class: "problem"}, now ? `no answer; ${age(Date.now() - member.at)} old` : "no answer")),
     h("div", {class: "bar"}, log
       ? [h("div", {class: "entries"}, Array.from({length: scale.cells}, (ignored, at) => cell(log, scale, at))), flags(log, scale)]
@@ -101,7 +103,7 @@ export function logs() {
       const leader = leaderOf(members);
       fill(rows, members.map(member => row(member, leader, scale)));
       fill(legend, scale.entries === 1 ? "A cell is one entry, and shows its term. " : `A cell is ${number(scale.entries)} entries, and shows the last one's term. `,
-        "It is pale until it is committed, dashed until it is stable, and grey once only the snapshot has it.");
+        "It is hollow until it is committed, dashed until it is stable, and grey once only the snapshot has it.");
     },
   };
 }

@@ -13,6 +13,8 @@ const lines = (...all) => all.map(line => line && h("div", null, line));
 const figure = value => h("b", null, value);
 /** @param {[number, number]} ends */
 const span = ([first, last]) => first === last ? number(first) : `${number(first)}–${number(last)}`;
+/** @type {(first: number, last: number) => Child} */
+const entries = (first, last) => first > last ? "empty" : [first === last ? "entry " : "entries ", figure(span([first, last]))];
 
 /** @param {Ready} ready */
 function contents(ready) {
@@ -65,8 +67,8 @@ function insideFigures(member, inside) {
   return {
     propc: channel("propc"), recvc: channel("recvc"), readyc: channel("readyc"), advancec: channel("advancec"),
     Ready: inside.readys.map(contents),
-    Storage: log.stable < log.first ? "no entries" : ["entries ", figure(span([log.first, log.stable]))],
-    unstable: log.last > log.stable ? ["entries ", figure(span([log.stable + 1, log.last]))] : "empty",
+    Storage: entries(log.first, log.stable),
+    unstable: entries(log.stable + 1, log.last),
     raftLog: /** @type {const} */ (["last", "stable", "committed", "applied", "snapshot"]).map(mark => h("div", null, mark, figure(number(log[mark])))),
   };
 }
