@@ -1,11 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.answer;
 
+import com.google.gson.JsonElement;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
 import io.jangada.server.trace.Trace;
-import io.jangada.server.trace.internal.EndedTrace;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,18 +14,25 @@ import java.util.Map;
 /**
  * The timeline of a request: a line for each step, with the microseconds since the member received the request.
  *
- * @param ended the timeline, and the error of the request
+ * @param trace of the request
+ * @param error empty if the request succeeded, or if a member of an earlier release answered it
  */
-public record TraceAnswer(EndedTrace ended) implements Answer {
+public record TraceAnswer(Trace trace, String error) implements Answer {
     private static final double NANOS_PER_MICRO = 1_000;
     /** The steps whose member is the other one. */
     private static final Map<String, String> WITH_ANOTHER = Map.of("forwarded", "forwarded to",
             "sent", "sent to", "acknowledged", "acknowledged by", "index asked", "index asked of",
             "confirmed", "confirmed by");
 
+    /** Reads a timeline as a member sends it. */
+    public static TraceAnswer of(JsonElement json) {
+        JsonElement error = json.getAsJsonObject().get("error");
+        return new TraceAnswer(Trace.parse(json.toString()),
+                error == null ? "" : error.getAsString());
+    }
+
     @Override
     public void simple(Lines lines) {
-        Trace trace = ended.trace();
         lines.line(trace.request() + " " + trace.content());
         lines.line("took " + GoText.duration(trace.tookNanos()) + ", begun " + trace.begun()
                 + (trace.user().isEmpty() ? "" : ", user " + trace.user()));
@@ -37,8 +44,8 @@ public record TraceAnswer(EndedTrace ended) implements Answer {
                     String.format(Locale.ROOT, "%.0f", step.nanos() / NANOS_PER_MICRO),
                     name(step), nameWidth, step.member(), memberWidth, step.thread()));
         }
-        if (!ended.error().isEmpty()) {
-            lines.line("failed with " + ended.error());
+        if (!error.isEmpty()) {
+            lines.line("failed with " + error);
         }
     }
 
@@ -58,7 +65,6 @@ public record TraceAnswer(EndedTrace ended) implements Answer {
 
     @Override
     public Object json() {
-        Trace trace = ended.trace();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", trace.id());
         fields.put("request", trace.request());
@@ -68,8 +74,8 @@ public record TraceAnswer(EndedTrace ended) implements Answer {
         fields.put("begun", trace.begun());
         fields.put("tookNanos", trace.tookNanos());
         fields.put("steps", trace.steps().stream().map(TraceAnswer::json).toList());
-        if (!ended.error().isEmpty()) {
-            fields.put("error", ended.error());
+        if (!error.isEmpty()) {
+            fields.put("error", error);
         }
         return fields;
     }

@@ -3,7 +3,6 @@ package io.jangada.cli.answer;
 
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.server.trace.internal.EndedTrace;
 import java.util.List;
 
 /**
@@ -11,7 +10,7 @@ import java.util.List;
  *
  * @param traces newest first
  */
-public record TracesAnswer(List<EndedTrace> traces) implements Answer {
+public record TracesAnswer(List<TraceAnswer> traces) implements Answer {
     /** Copies the list. */
     public TracesAnswer {
         traces = List.copyOf(traces);
@@ -19,14 +18,14 @@ public record TracesAnswer(List<EndedTrace> traces) implements Answer {
 
     @Override
     public void simple(Lines lines) {
-        for (EndedTrace trace : traces) {
-            new TraceAnswer(trace).simple(lines);
+        for (TraceAnswer trace : traces) {
+            trace.simple(lines);
             lines.line("");
         }
     }
 
     @Override
     public Object json() {
-        return traces.stream().map(trace -> new TraceAnswer(trace).json()).toList();
+        return traces.stream().map(TraceAnswer::json).toList();
     }
 }

@@ -1,9 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
+import com.google.gson.JsonParser;
+import io.jangada.cli.answer.TraceAnswer;
 import io.jangada.cli.answer.TracesAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.server.trace.internal.EndedTrace;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ final class TraceSlowCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         return client.run((etcd, printer) -> printer
-                .print(new TracesAnswer(EndedTrace.parseAll(etcd.traces("slow")))));
+                .print(new TracesAnswer(JsonParser.parseString(etcd.traces("slow")).getAsJsonArray()
+                        .asList().stream().map(TraceAnswer::of).toList())));
     }
 }

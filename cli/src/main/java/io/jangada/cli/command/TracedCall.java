@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
+import com.google.gson.JsonParser;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -9,7 +10,6 @@ import io.jangada.cli.answer.TraceAnswer;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Printer;
 import io.jangada.server.trace.RequestTrace;
-import io.jangada.server.trace.internal.EndedTrace;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -44,7 +44,8 @@ final class TracedCall {
             return false;
         }
         printer.print(
-                new TraceAnswer(EndedTrace.parse(new String(timeline, StandardCharsets.UTF_8))));
+                TraceAnswer
+                        .of(JsonParser.parseString(new String(timeline, StandardCharsets.UTF_8))));
         return true;
     }
 }

@@ -1,10 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.console;
 
-import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.Step;
 import io.jangada.server.trace.internal.TraceStore;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -27,7 +26,7 @@ record Requests(TraceStore store, Predicate<String> isShown, LongSupplier nanos)
     Optional<CompletableFuture<String>> answer(String question) {
         if (question.startsWith(STEPS)) {
             return store.find(question.substring(STEPS.length()))
-                    .filter(kept -> isShown.test(kept.ended().trace().user()))
+                    .filter(kept -> isShown.test(kept.user()))
                     .map(kept -> kept.steps().thenApply(steps -> Step.json(steps).toString()));
         }
         if (question.equals("next-write")) {
@@ -36,11 +35,7 @@ record Requests(TraceStore store, Predicate<String> isShown, LongSupplier nanos)
             return Optional.empty();
         }
         return Optional.of(CompletableFuture.completedFuture(
-                "{\"recent\":" + json(store.recent()) + ",\"slow\":" + json(store.slow()) + "}"));
-    }
-
-    private String json(List<EndedTrace> all) {
-        return EndedTrace
-                .json(all.stream().filter(ended -> isShown.test(ended.trace().user())).toList());
+                "{\"recent\":" + KeptTrace.json(store.recent(), isShown) + ",\"slow\":"
+                        + KeptTrace.json(store.slow(), isShown) + "}"));
     }
 }

@@ -24,7 +24,7 @@ import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
-import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.KeptTrace;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -157,7 +157,7 @@ public final class SlowRequests implements ServerInterceptor {
             if (isWanted) { // The answer is complete, and only its end waits for the timeline.
                 made.wanted(call, trace -> {
                     trailers.put(RequestTrace.TIMELINE,
-                            new EndedTrace(trace, EndedTrace.error(status)).json()
+                            KeptTrace.withError(trace.json(), status)
                                     .getBytes(StandardCharsets.UTF_8));
                     super.close(status, trailers);
                 });

@@ -12,7 +12,7 @@ import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.trace.Trace;
 import io.jangada.server.trace.Traces;
-import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.KeptTrace;
 import java.util.List;
 
 /**
@@ -42,11 +42,11 @@ public record TraceService(Traces traces, AccessGuard access) implements Bindabl
     void list(StringValue kind, StreamObserver<StringValue> out) {
         Caller caller = Caller.current();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
-        List<EndedTrace> all = kind.getValue().equals("recent")
+        List<KeptTrace> all = kind.getValue().equals("recent")
                 ? traces.store().recent()
                 : traces.store().slow();
-        out.onNext(StringValue.of(EndedTrace.json(all.stream()
-                .filter(ended -> seesAll || ended.trace().user().equals(caller.user())).toList())));
+        out.onNext(
+                StringValue.of(KeptTrace.json(all, user -> seesAll || user.equals(caller.user()))));
         out.onCompleted();
     }
 }

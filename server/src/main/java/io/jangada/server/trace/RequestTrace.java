@@ -4,7 +4,6 @@ package io.jangada.server.trace;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.jangada.server.trace.internal.EndedTrace;
 
 /**
  * Notes that a member takes while it serves one request, for the request's timeline. gRPC's context carries them. The threads that serve
@@ -44,7 +43,7 @@ public final class RequestTrace {
     private Moment ended = Moment.NEVER;
     private Moment answered = Moment.NEVER;
     private long index;
-    private String error = "";
+    private Status status = Status.OK;
 
     /** Creates empty notes. */
     public RequestTrace() {}
@@ -87,15 +86,15 @@ public final class RequestTrace {
         answered = at;
     }
 
-    /** Notes that the call has ended with {@code status}. */
-    public void close(Status status) {
+    /** Notes that the call has ended with {@code how}. */
+    public void close(Status how) {
         if (this != NONE) {
-            error = EndedTrace.error(status);
+            status = how;
         }
     }
 
-    String error() {
-        return error;
+    Status status() {
+        return status;
     }
 
     Way way() {

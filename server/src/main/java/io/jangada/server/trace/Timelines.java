@@ -8,9 +8,8 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.TraceStep;
-import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.Step;
-import io.jangada.server.trace.internal.TraceStore;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -87,7 +86,8 @@ public final class Timelines {
         long now = clock.nanos();
         if (now - next >= 0 && nextSlowNanos.compareAndSet(next, now + SLOW_PAUSE_NANOS)) {
             loop.schedule(() -> make(call, known -> traces.store()
-                    .addSlow(kept(call, known, CompletableFuture.completedFuture(known)))),
+                    .addSlow(kept(call, trace(call, known),
+                            CompletableFuture.completedFuture(known)))),
                     LATE_STEPS_NANOS);
         }
     }
@@ -95,9 +95,9 @@ public final class Timelines {
     /** Stores the timeline of a call whose client wants it, and passes it to {@code then} on any thread. */
     public void wanted(Finished call, Consumer<Trace> then) {
         loop.schedule(() -> make(call, known -> {
-            TraceStore.Kept kept = kept(call, known, withFollowers(call, known));
-            traces.store().addAsked(kept);
-            then.accept(kept.ended().trace());
+            Trace trace = trace(call, known);
+            traces.store().addAsked(kept(call, trace, withFollowers(call, known)));
+            then.accept(trace);
         }), LATE_STEPS_NANOS);
     }
 
@@ -191,8 +191,9 @@ public final class Timelines {
         return all;
     }
 
-    private TraceStore.Kept kept(Finished call, Known known, CompletableFuture<Known> all) {
-        return new TraceStore.Kept(new EndedTrace(trace(call, known), call.notes().error()),
+    private KeptTrace kept(Finished call, Trace trace, CompletableFuture<Known> all) {
+        return new KeptTrace(trace.id(), trace.user(),
+                KeptTrace.withError(trace.json(), call.notes().status()),
                 all.thenApply(complete -> steps(call, complete)));
     }
 

@@ -2,14 +2,13 @@
 package io.jangada.server.trace;
 
 import com.google.gson.Gson;
-import io.jangada.server.trace.internal.EndedTrace;
 import io.jangada.server.trace.internal.TraceStore;
 import java.util.List;
 
 /** The latest timelines of each kind. Thread-safe. */
 public final class Traces {
     /** The number of stored timelines of each kind. */
-    public static final int KEPT_MAX = 100;
+    public static final int KEPT_MAX = TraceStore.KEPT_MAX;
 
     private final TraceStore store = new TraceStore();
 
@@ -18,12 +17,12 @@ public final class Traces {
 
     /** The timelines that clients asked for, newest first. */
     public List<Trace> recent() {
-        return store.recent().stream().map(EndedTrace::trace).toList();
+        return store.recent().stream().map(kept -> Trace.parse(kept.json())).toList();
     }
 
     /** The timelines of requests that took longer than {@code --warning-unary-request-duration}, newest first. */
     public List<Trace> slow() {
-        return store.slow().stream().map(EndedTrace::trace).toList();
+        return store.slow().stream().map(kept -> Trace.parse(kept.json())).toList();
     }
 
     /** The JSON text of {@code traces}: an array of objects with the fields of {@link Trace}. */

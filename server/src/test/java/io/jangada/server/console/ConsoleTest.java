@@ -17,8 +17,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.OneMember;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
-import io.jangada.server.trace.Trace;
-import io.jangada.server.trace.internal.EndedTrace;
+import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.TraceStore;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -135,8 +134,7 @@ class ConsoleTest {
     @Test
     void onlyRootAndItsOwnerSeeTheStepsOfARequest() {
         TraceStore store = new TraceStore();
-        store.addAsked(new TraceStore.Kept(
-                new EndedTrace(new Trace("1", "Put", "secret", "ann", "m", "", 1, List.of()), ""),
+        store.addAsked(new KeptTrace("1", "ann", "\"secret\"",
                 CompletableFuture.completedFuture(List.of())));
         Requests ofBob = new Requests(store, "bob"::equals, () -> 0);
 

@@ -3,7 +3,8 @@ package io.jangada.server.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.trace.internal.EndedTrace;
+import io.grpc.Status;
+import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.TraceStore;
 import java.time.Duration;
 import java.util.List;
@@ -16,8 +17,8 @@ class TracesTest {
                 "2026-01-31T12:00:00Z", 7, List.of(new Trace.Step("received", "default", "t", 0)));
     }
 
-    private static TraceStore.Kept kept(long number) {
-        return new TraceStore.Kept(new EndedTrace(trace(number), ""),
+    private static KeptTrace kept(long number) {
+        return new KeptTrace(trace(number).id(), "", trace(number).json(),
                 CompletableFuture.completedFuture(List.of()));
     }
 
@@ -35,12 +36,12 @@ class TracesTest {
 
     @Test
     void anErrorIsOneMoreFieldThatEarlierClientsIgnore() {
-        List<EndedTrace> ended = List.of(new EndedTrace(trace(1), "NOT_FOUND: no"),
-                new EndedTrace(trace(2), ""));
+        String failed = KeptTrace.withError(trace(1).json(),
+                Status.NOT_FOUND.withDescription("no"));
 
-        assertThat(EndedTrace.parseAll(EndedTrace.json(ended))).isEqualTo(ended);
-        assertThat(Traces.parse(EndedTrace.json(ended))).containsExactly(trace(1), trace(2));
-        assertThat(ended.getLast().json()).isEqualTo(trace(2).json());
+        assertThat(failed).endsWith(",\"error\":\"NOT_FOUND: no\"}");
+        assertThat(Trace.parse(failed)).isEqualTo(trace(1));
+        assertThat(KeptTrace.withError(trace(1).json(), Status.OK)).isEqualTo(trace(1).json());
     }
 
     @Test

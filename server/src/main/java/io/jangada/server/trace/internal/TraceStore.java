@@ -1,70 +1,63 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.trace.internal;
 
-import io.jangada.server.trace.Traces;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Stores the latest timelines of each kind, and the console's wish for the next write. Thread-safe through one lock. */
 public final class TraceStore {
+    /** The number of stored timelines of each kind. */
+    public static final int KEPT_MAX = 100;
     /** A wish ends after this time. */
     static final long WISH_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Set<String> WRITES = Set.of("etcdserverpb.KV/Put",
             "etcdserverpb.KV/DeleteRange", "etcdserverpb.KV/Txn");
 
-    private final ArrayDeque<Kept> asked = new ArrayDeque<>();
-    private final ArrayDeque<Kept> slow = new ArrayDeque<>();
+    private final ArrayDeque<KeptTrace> asked = new ArrayDeque<>();
+    private final ArrayDeque<KeptTrace> slow = new ArrayDeque<>();
     private long wishedNanos;
     /** Written under the lock; every call reads it without the lock. */
     private volatile boolean isWished;
-
-    /**
-     * A stored timeline.
-     *
-     * @param steps those of all members; complete once the members have answered
-     */
-    public record Kept(EndedTrace ended, CompletableFuture<List<Step>> steps) {}
 
     /** Creates an empty store. */
     public TraceStore() {}
 
     /** Stores a timeline that a client or the console has asked for. */
-    public synchronized void addAsked(Kept kept) {
+    public synchronized void addAsked(KeptTrace kept) {
         add(asked, kept);
     }
 
     /** Stores the timeline of a slow request. */
-    public synchronized void addSlow(Kept kept) {
+    public synchronized void addSlow(KeptTrace kept) {
         add(slow, kept);
     }
 
-    private static void add(ArrayDeque<Kept> all, Kept kept) {
+    private static void add(ArrayDeque<KeptTrace> all, KeptTrace kept) {
         all.addFirst(kept);
-        if (all.size() > Traces.KEPT_MAX) {
+        if (all.size() > KEPT_MAX) {
             all.removeLast();
         }
     }
 
     /** The timelines that were asked for, newest first. */
-    public synchronized List<EndedTrace> recent() {
-        return asked.stream().map(Kept::ended).toList();
+    public synchronized List<KeptTrace> recent() {
+        return List.copyOf(asked);
     }
 
     /** The timelines of slow requests, newest first. */
-    public synchronized List<EndedTrace> slow() {
-        return slow.stream().map(Kept::ended).toList();
+    public synchronized List<KeptTrace> slow() {
+        return List.copyOf(slow);
     }
 
     /** The timeline with the ID {@code id}. */
-    public synchronized Optional<Kept> find(String id) {
+    public synchronized Optional<KeptTrace> find(String id) {
         return Stream.concat(asked.stream(), slow.stream())
-                .filter(kept -> kept.ended().trace().id().equals(id)).findFirst();
+                .filter(kept -> kept.id().equals(id)).findFirst();
     }
 
     /** Asks for the timeline of the next write that arrives within a minute from {@code nowNanos}. */
