@@ -8,8 +8,10 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +47,11 @@ final class AddressChecks {
 
     private List<Finding> joining() {
         try {
+            var unusedExpiry = preflight.peerCertificate();
             preflight.checkJoining();
             return List.of(Finding.ok("cluster", "nobody refuses this member"));
+        } catch (IOException | CertificateException unusable) {
+            return List.of(); // The check of the certificates reports it, and nobody would answer.
         } catch (StartException refused) {
             return List.of(StartChecks.refusal("cluster", refused));
         }
