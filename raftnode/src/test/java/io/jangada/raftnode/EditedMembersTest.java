@@ -67,10 +67,9 @@ class EditedMembersTest {
             cluster.loops.runFor(WHILE);
             assertThat(lines.beginningWith("there are two groups of this number")).hasSize(1);
         }
-        long heardNanos = GroupCondition.of(cluster.node(1)::addObserver).rivalNanos()
-                .orElseThrow();
-        assertThat(Duration.ofNanos(cluster.loops.clock().nanos() - heardNanos))
-                .as("the member goes on hearing the other leader")
-                .isLessThan(Duration.ofSeconds(1));
+        cluster.loops.runFor(Duration.ofMinutes(1));
+        assertThat(GroupCondition.of(cluster.node(1)::addObserver).hasHeardRival())
+                .as("long after the other leader was refused").isTrue();
+        assertThat(GroupCondition.of(cluster.node(2)::addObserver).hasHeardRival()).isFalse();
     }
 }

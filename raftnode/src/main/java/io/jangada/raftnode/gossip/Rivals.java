@@ -36,11 +36,8 @@ final class Rivals {
             parts.failed().accept(new LeftBehindException(parts.memberId(), group.id(),
                     new Member(leader, addresses)));
         } else if (parts.standing().leader() == parts.memberId()
-                && group.votingRight().hasAnswerOf(leader)) {
-            parts.standing().heardRival(parts.host().loops().clock().nanos());
-            if (!warned.add(group.id())) {
-                return;
-            }
+                && group.votingRight().hasAnswerOf(leader) && warned.add(group.id())) {
+            parts.standing().heardRival();
             LOGGER.log(Level.ERROR, "there are two groups of this number, and each acknowledges"
                     + " writes: member {1} leads one alone, and member {2} leads members that have"
                     + " begun it anew. Stop those whose writes are to be given up, empty their"

@@ -72,9 +72,12 @@ public final class GroupCondition {
         return group.rejoin().isStuck();
     }
 
-    /** When this member, leading alone, last heard the leader of another group of its number; by the host's clock. */
-    public OptionalLong rivalNanos() {
-        return standing.rivalNanos();
+    /**
+     * Whether this member, leading alone, has heard the leader of another group of its number since its start. It refuses that leader soon
+     * afterwards, so silence does not show that the other group has ended.
+     */
+    public boolean hasHeardRival() {
+        return standing.hasHeardRival();
     }
 
     /** When this member last failed to read old entries; by the host's clock. */

@@ -43,7 +43,7 @@ public final class Standing {
     private volatile ConfState confState;
     private volatile Electorate electorate;
     private volatile boolean removed;
-    private volatile OptionalLong rivalNanos = OptionalLong.empty();
+    private volatile boolean hasHeardRival;
     private volatile OptionalLong unreadableNanos = OptionalLong.empty();
 
     /**
@@ -153,13 +153,13 @@ public final class Standing {
         return backlogFull;
     }
 
-    /** When this member, leading alone, last heard the leader of another group of its number; any thread. */
-    public OptionalLong rivalNanos() {
-        return rivalNanos;
+    /** Whether this member, leading alone, has heard the leader of another group of its number; any thread. */
+    public boolean hasHeardRival() {
+        return hasHeardRival;
     }
 
-    public void heardRival(long nowNanos) {
-        rivalNanos = OptionalLong.of(nowNanos);
+    public void heardRival() {
+        hasHeardRival = true;
     }
 
     /** When this member last failed to read old entries; any thread. */

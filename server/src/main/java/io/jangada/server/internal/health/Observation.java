@@ -22,8 +22,6 @@ import java.util.OptionalLong;
 
 /** Gathers the facts of a running member from its parts. It reads only memory. Belongs to the server loop. */
 final class Observation {
-    /** A rival leader sends many heartbeats in this time. */
-    private static final int RIVAL_TIMEOUTS = 5;
     private static final Duration UNREADABLE_MEMORY = Duration.ofMinutes(10);
 
     private final LocalMember member;
@@ -122,7 +120,7 @@ final class Observation {
         if (status.leader() == 0 && condition.isUnelectable()) {
             return Split.UNELECTABLE;
         }
-        return isWithin(condition.rivalNanos(), electionTimeout.multipliedBy(RIVAL_TIMEOUTS))
+        return condition.hasHeardRival() && status.confState().voters().size() == 1
                 ? Split.TWO_GROUPS
                 : Split.NONE;
     }

@@ -66,7 +66,8 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "there are two groups, and both accept writes: " + name
                             + " leads alone, and other members have begun the cluster anew",
                     "Save a backup of each side, and choose one. Stop the members of the other side, move their"
-                            + " directories away, and add them with jangada member add."));
+                            + " directories away, and add them with jangada member add. This finding stays until "
+                            + name + " has another voter, or restarts."));
         };
     }
 
