@@ -44,6 +44,7 @@ class OperatingPageIT {
     private static final String INSTALLING = "Installing";
     private static final String STARTING = "Starting a cluster";
     private static final String CHECKING = "Checking a member or a cluster";
+    private static final String JUDGING = "How a member judges itself";
     private static final String FINDING = "Finding the members by a registry or by DNS";
     private static final String DISKS = "When disks die";
     private static final String CHANGING = "Changing the members";
@@ -118,7 +119,8 @@ class OperatingPageIT {
 
     /** One cluster goes through all that may happen to it. */
     @Test
-    @Runs({STARTING, CHECKING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY, RESTORING, FORCING})
+    @Runs({STARTING, CHECKING, JUDGING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY, RESTORING,
+        FORCING})
     void clusterKeepsItsWritesThroughAllRecipes(TestInfo test) throws Exception {
         String start = command(STARTING, "jangada server --name m1");
         startsAndIsChecked(start);
@@ -152,6 +154,8 @@ class OperatingPageIT {
         start(start, 1, 2, 3);
         write(machine(1), "started");
         assertNoProblem(machine(2).attempt(command(CHECKING, "jangada doctor")));
+        assertThat(machine(1).run(command(JUDGING, "curl"))).contains("\"certificates\"")
+                .doesNotContain("problem");
         assertThat(machine(1).run(command(LOGS, "etcdctl member list"))).contains(machine(2).id());
         assertThat(machine(1).logged()).contains(machine(2).id());
 
