@@ -49,7 +49,7 @@ function traffic(member, name) {
     h("tr", {class: "ways"}, h("th", {scope: "row"}, "a second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
     types.map(type => h("tr", {"data-type": type}, h("th", {scope: "row"}, type), peers.map(peer => ways.map(way => {
       const count = rate(before, now, one => one.inside?.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
-      return h("td", {"data-peer": name(peer.id), "data-way": way}, count === 0 ? "·" : figure(perSecond(Math.ceil(count)).replace("/s", "")));
+      return h("td", {"data-peer": name(peer.id), "data-way": way}, count === 0 ? "·" : figure(perSecond(Math.max(1, Math.round(count))).replace("/s", "")));
     })))));
 }
 
