@@ -87,6 +87,18 @@ class ConsolePageTest {
                 "applied", "answered");
     }
 
+    @Test
+    void aLeaderOfAnEarlierTermDoesNotCount() {
+        Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
+        String leaderBesideTerm = """
+                async term => (await import('/console/members.js')).leaderOf(
+                  [{id: 'a', role: 'LEADER', term: 4}, {id: 'b', role: 'FOLLOWER', term}]
+                    .map(figures => ({id: figures.id, answers: true, history: [figures]})))?.id ?? 'none'""";
+
+        assertThat(page.evaluate(leaderBesideTerm, 4)).isEqualTo("a");
+        assertThat(page.evaluate(leaderBesideTerm, 5)).isEqualTo("none");
+    }
+
     private static List<String> stepsOf(Page page, String title) {
         assertThat(page.locator(".story .title")).containsText(title);
         Object names = page.locator(".track button").evaluateAll(

@@ -114,6 +114,15 @@ export function role(figures) {
   return figures.role.startsWith("FOLLOWER") ? "follower" : figures.role.toLowerCase().replaceAll("_", "-");
 }
 
+/**
+ * The figures of the leader of the highest term in `all`. A deposed leader may not know of its successor yet.
+ * @param {Figures[]} all those of the members that answer
+ */
+export function leading(all) {
+  const term = Math.max(...all.map(one => one.term));
+  return all.find(one => one.role === "LEADER" && one.term === term);
+}
+
 /** @param {number | null | undefined} bytes */
 export function size(bytes) {
   if (bytes === undefined || bytes === null) {

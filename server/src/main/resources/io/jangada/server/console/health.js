@@ -1,6 +1,6 @@
 // Shows the members' judgement of themselves. The page judges nothing: it only adds who answers, and who leads.
 import {fill, h} from "./dom.js";
-import {size} from "./figures.js";
+import {leading, size} from "./figures.js";
 
 /** @import {Cluster, Figures, Member} from "./types.js" */
 /** @typedef {{check: string, level: string, text: string, advice: string}} Finding */
@@ -38,12 +38,12 @@ function allFindings(cluster) {
 }
 
 /**
- * The leader of the highest term among the members that answer. A deposed leader may not know of its successor yet.
+ * The leader of the highest term among the members that answer.
  * @param {Cluster} cluster
  */
 export function leaderOf(cluster) {
-  const term = Math.max(...cluster.members.map(one => one.figures?.term ?? 0));
-  return cluster.members.find(one => one.figures?.role === "LEADER" && one.figures.term === term);
+  const leader = leading(cluster.members.flatMap(one => one.figures ?? []));
+  return cluster.members.find(one => one.figures === leader);
 }
 
 /**

@@ -1,5 +1,5 @@
 // The last answers of each member. A member that stops answering keeps its figures, and they grow old.
-import {between, quantile, total} from "./figures.js";
+import {between, leading, quantile, total} from "./figures.js";
 
 /** @import {Cluster, Figures} from "./types.js" */
 
@@ -40,8 +40,8 @@ export function seen(before, cluster) {
  * @returns {Seen | undefined}
  */
 export function leaderOf(members) {
-  return members.filter(one => one.answers && one.history[0].role === "LEADER")
-    .sort((one, other) => other.history[0].term - one.history[0].term)[0];
+  const leader = leading(members.filter(one => one.answers).map(one => one.history[0]));
+  return members.find(one => one.id === leader?.id);
 }
 
 /**
