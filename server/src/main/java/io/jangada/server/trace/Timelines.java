@@ -11,12 +11,12 @@ import io.jangada.raftnode.TraceStep;
 import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.Step;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,7 +38,6 @@ public final class Timelines {
     private static final long SLOW_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
     /** The timelines of sampled calls that may be in the making at once. It limits the work at a high sampling rate. */
     private static final int SAMPLED_MAX = 16;
-    private static final Set<String> APPLYING = Set.of("applying", "applied");
     private static final int ID_BYTES = 16;
 
     /** Asks the other members. */
@@ -194,24 +193,34 @@ public final class Timelines {
     private KeptTrace kept(Finished call, Trace trace, CompletableFuture<Known> all) {
         return new KeptTrace(trace.id(), trace.user(),
                 KeptTrace.withError(trace.json(), call.notes().status()),
-                all.thenApply(complete -> steps(call, complete)));
+                all.thenApply(complete -> steps(call, complete.steps())));
     }
 
-    private List<Step> steps(Finished call, Known known) {
-        return new RequestSteps(call, node.status().memberId(), names).of(known.steps());
+    /* Each look-up of a name reads the store, so it happens once for each member. */
+    private List<Step> steps(Finished call, Map<Long, List<TraceStep>> recorded) {
+        Map<Long, String> named = new HashMap<>();
+        return new RequestSteps(call, node.status().memberId(),
+                id -> named.computeIfAbsent(id, names::apply)).of(recorded);
     }
 
     /* The answer does not wait until another member has applied the entry. So its timeline leaves that out. */
     private Trace trace(Finished call, Known known) {
-        String self = names.apply(node.status().memberId());
-        List<Trace.Step> steps = steps(call, known).stream()
-                .filter(step -> step.member().equals(self) || !APPLYING.contains(step.name()))
+        long self = node.status().memberId();
+        Map<Long, List<TraceStep>> awaited = new LinkedHashMap<>(known.steps());
+        awaited.replaceAll((member, steps) -> steps.stream()
+                .filter(step -> member == self || !isOfApplying(step)).toList());
+        List<Trace.Step> steps = steps(call, awaited).stream()
                 .map(step -> new Trace.Step(step.name(),
                         step.peer().isEmpty() ? step.member() : step.peer(), step.thread(),
                         step.nanos().orElseThrow()))
                 .toList();
-        return new Trace(id(), call.method(), call.content(), call.notes().user(), self,
+        return new Trace(id(), call.method(), call.content(), call.notes().user(),
+                names.apply(self),
                 call.day().toString(), call.ended().nanos() - call.received().nanos(), steps);
+    }
+
+    private static boolean isOfApplying(TraceStep step) {
+        return step.kind() == TraceStep.Kind.APPLYING || step.kind() == TraceStep.Kind.APPLIED;
     }
 
     private String id() {
