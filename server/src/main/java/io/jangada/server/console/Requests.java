@@ -30,7 +30,7 @@ record Requests(TraceStore store, Predicate<String> isShown, LongSupplier nanos)
                     .map(kept -> kept.steps().thenApply(steps -> Step.json(steps).toString()));
         }
         if (question.equals("next-write")) {
-            store.wish(nanos.getAsLong());
+            store.traceNextWrite(nanos.getAsLong());
         } else if (!question.equals("requests")) {
             return Optional.empty();
         }

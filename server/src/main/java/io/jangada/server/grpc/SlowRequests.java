@@ -80,7 +80,7 @@ public final class SlowRequests implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         boolean isWanted = timelines != null && headers.containsKey(RequestTrace.WANTED);
         Measured<A, B> measured = new Measured<>(call, isWanted,
-                timelines != null && timelines.isWished(method),
+                timelines != null && timelines.claimNextWrite(method),
                 sampler.sample(method, headers).orElse(null));
         ServerCall.Listener<A> listener = measured.notes != RequestTrace.NONE
                 ? Contexts.interceptCall(measured.notes.context(), measured, headers, next)
@@ -101,20 +101,22 @@ public final class SlowRequests implements ServerInterceptor {
         /** Whether the client wants the timeline. */
         private final boolean isWanted;
         /** Whether the console wants it. */
-        private final boolean isWished;
+        private final boolean isForConsole;
         private final Sampler.@Nullable Sample sample;
-        /** {@link RequestTrace#NONE} unless the call is wanted, wished or sampled. */
+        /** {@link RequestTrace#NONE} unless the call is wanted, sampled or for the console. */
         private final RequestTrace notes;
         private @Nullable Object request;
         private @Nullable Object response;
 
-        Measured(ServerCall<A, B> call, boolean isWanted, boolean isWished,
+        Measured(ServerCall<A, B> call, boolean isWanted, boolean isForConsole,
                 Sampler.@Nullable Sample sample) {
             super(call);
             this.isWanted = isWanted;
-            this.isWished = isWished;
+            this.isForConsole = isForConsole;
             this.sample = sample;
-            notes = isWanted || isWished || sample != null ? new RequestTrace() : RequestTrace.NONE;
+            notes = isWanted || isForConsole || sample != null
+                    ? new RequestTrace()
+                    : RequestTrace.NONE;
         }
 
         @Override
@@ -161,7 +163,7 @@ public final class SlowRequests implements ServerInterceptor {
                                     .getBytes(StandardCharsets.UTF_8));
                     super.close(status, trailers);
                 });
-            } else if (isWished) {
+            } else if (isForConsole) {
                 made.wanted(call, ignored -> {});
             }
         }

@@ -100,9 +100,9 @@ public final class Timelines {
         }), LATE_STEPS_NANOS);
     }
 
-    /** Whether the console wants the timeline of this call of {@code method}, such as {@code etcdserverpb.KV/Put}. */
-    public boolean isWished(String method) {
-        return traces.store().takeWish(method, nanos);
+    /** Whether a call of {@code method}, such as {@code etcdserverpb.KV/Put}, is the write that the console waits for. Only one call is. */
+    public boolean claimNextWrite(String method) {
+        return traces.store().claimNextWrite(method, nanos);
     }
 
     /**

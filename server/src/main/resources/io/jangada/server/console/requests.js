@@ -11,7 +11,7 @@ import {time} from "./figures.js";
 const listMillis = 3000;
 const listedMax = 20;
 /** The member traces the next write only if it comes within this time. */
-const wishMillis = 60_000;
+const awaitMillis = 60_000;
 const traced = {"grpc-metadata-jangada-trace": "true"};
 const key = "console/hello";
 
@@ -24,11 +24,11 @@ export function requests(about, open, explain) {
   const list = h("div");
   let listed = "", nextList = 0;
   /** @type {{known: Set<string>, until: number} | null} */
-  let wish = null;
+  let awaited = null;
 
   /** @param {() => Promise<unknown>} work */
   const trying = work => async () => {
-    wish = null;
+    awaited = null;
     try {
       await work();
     } catch (error) {
@@ -66,7 +66,7 @@ export function requests(about, open, explain) {
   }
 
   async function awaitWrite() {
-    wish = {known: ids(await ask("next-write")), until: Date.now() + wishMillis};
+    awaited = {known: ids(await ask("next-write")), until: Date.now() + awaitMillis};
     explain("The page waits a minute for a client's write to its member. Try: etcdctl put greeting hello");
   }
 
@@ -94,7 +94,7 @@ export function requests(about, open, explain) {
   }
 
   async function update() {
-    if (!wish && Date.now() < nextList) {
+    if (!awaited && Date.now() < nextList) {
       return;
     }
     nextList = Date.now() + listMillis;
@@ -104,12 +104,12 @@ export function requests(about, open, explain) {
       return;
     }
     show(kept);
-    const known = wish?.known;
+    const known = awaited?.known;
     const write = known && kept.recent.find(trace => !known.has(trace.id) && trace.request !== "Range");
     if (write) {
       await trying(() => follow(write))();
-    } else if (wish && Date.now() > wish.until) {
-      wish = null;
+    } else if (awaited && Date.now() > awaited.until) {
+      awaited = null;
       explain("No write that you may see has reached this member within a minute.");
     }
   }

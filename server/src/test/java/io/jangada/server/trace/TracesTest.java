@@ -23,15 +23,16 @@ class TracesTest {
     }
 
     @Test
-    void aWishIsForOneWriteWithinAMinute() {
+    void theConsoleGetsOneWriteWithinAMinute() {
         TraceStore store = new TraceStore();
-        store.wish(0);
-        assertThat(store.takeWish("etcdserverpb.KV/Range", () -> 1)).isFalse();
-        assertThat(store.takeWish("etcdserverpb.KV/Put", () -> 1)).isTrue();
-        assertThat(store.takeWish("etcdserverpb.KV/Put", () -> 1)).isFalse();
+        store.traceNextWrite(0);
+        assertThat(store.claimNextWrite("etcdserverpb.KV/Range", () -> 1)).isFalse();
+        assertThat(store.claimNextWrite("etcdserverpb.KV/Put", () -> 1)).isTrue();
+        assertThat(store.claimNextWrite("etcdserverpb.KV/Put", () -> 1)).isFalse();
 
-        store.wish(0);
-        assertThat(store.takeWish("etcdserverpb.KV/Put", Duration.ofMinutes(1)::toNanos)).isFalse();
+        store.traceNextWrite(0);
+        assertThat(store.claimNextWrite("etcdserverpb.KV/Put", Duration.ofMinutes(1)::toNanos))
+                .isFalse();
     }
 
     @Test

@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Stores the latest timelines of each kind, and the console's wish for the next write. Thread-safe through one lock. */
+/** Stores the latest timelines of each kind, and whether the console waits for the next write. Thread-safe through one lock. */
 public final class TraceStore {
     /** The number of stored timelines of each kind. */
     public static final int KEPT_MAX = 100;
-    /** A wish ends after this time. */
-    static final long WISH_NANOS = Duration.ofMinutes(1).toNanos();
+    /** The console waits for a write so long. */
+    static final long AWAIT_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Set<String> WRITES = Set.of("etcdserverpb.KV/Put",
             "etcdserverpb.KV/DeleteRange", "etcdserverpb.KV/Txn");
 
     private final ArrayDeque<KeptTrace> asked = new ArrayDeque<>();
     private final ArrayDeque<KeptTrace> slow = new ArrayDeque<>();
-    private long wishedNanos;
+    private long awaitedNanos;
     /** Written under the lock; every call reads it without the lock. */
-    private volatile boolean isWished;
+    private volatile boolean isAwaited;
 
     /** Creates an empty store. */
     public TraceStore() {}
@@ -61,19 +61,19 @@ public final class TraceStore {
     }
 
     /** Asks for the timeline of the next write that arrives within a minute from {@code nowNanos}. */
-    public synchronized void wish(long nowNanos) {
-        wishedNanos = nowNanos;
-        isWished = true;
+    public synchronized void traceNextWrite(long nowNanos) {
+        awaitedNanos = nowNanos;
+        isAwaited = true;
     }
 
-    /** Whether a call of {@code method} is the write that was wished for. Only one call is. */
-    public boolean takeWish(String method, LongSupplier nanos) {
-        if (!isWished || !WRITES.contains(method)) {
+    /** Whether a call of {@code method} is the write that the console waits for. Only one call is. */
+    public boolean claimNextWrite(String method, LongSupplier nanos) {
+        if (!isAwaited || !WRITES.contains(method)) {
             return false;
         }
         synchronized (this) {
-            boolean isTaken = isWished && nanos.getAsLong() - wishedNanos < WISH_NANOS;
-            isWished = false;
+            boolean isTaken = isAwaited && nanos.getAsLong() - awaitedNanos < AWAIT_NANOS;
+            isAwaited = false;
             return isTaken;
         }
     }
