@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * or shows a dialog that the test did not expect. All tests share one browser. For the test's thread.
  */
 final class Pages implements BeforeEachCallback, AfterEachCallback {
-    /** Where pictures go; {@code -Djangada.screenshots=../docs/images} renews those of the documents. */
+    /** Where pictures go. The documents show copies of some of them. */
     static final Path PICTURES = Path
             .of(System.getProperty("jangada.screenshots", "target/screenshots"));
     /** A name, key or value that must stay text. */

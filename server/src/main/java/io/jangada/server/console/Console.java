@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of the console's page. Apart from the events of the last hour it collects nothing in advance: it asks the parts of
- * the member when a page asks. Thread-safe; nothing here blocks.
+ * Answers the requests of the console's page. It keeps the events of the last hour, and asks the member's parts for everything else when
+ * a page asks. Thread-safe; nothing here blocks.
  */
 public final class Console {
     private static final Status NOT_FOUND = Status.NOT_FOUND.withDescription("Not Found");

@@ -13,7 +13,7 @@ import {stepper} from "./story.js";
 /** @import {Seen} from "./members.js" */
 /** @import {About, View} from "./types.js" */
 
-const hint = "Each part has etcd's name, and beside it the class that it is here. Choose a name to read what the part does.";
+const hint = "Each part shows etcd's name and Jangada's class. Choose a name to read what the part does.";
 
 /** @param {Seen[]} members */
 function standing(members) {
