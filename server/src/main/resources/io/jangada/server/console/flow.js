@@ -19,7 +19,7 @@ const hint = "Each part shows etcd's name and Jangada's class. Choose a name to 
 function standing(members) {
   const leader = leaderOf(members);
   const silent = members.filter(one => !one.answers).map(one => one.name);
-  return `${leader ? `${leader.name} leads in term ${leader.history[0].term}.` : "No member that answers leads: writes wait."}${
+  return `${leader ? `${leader.name} leads in term ${leader.history[0].term}.` : "No member that answers leads."}${
     silent.length > 0 ? ` No answer from ${silent.join(", ")}.` : ""}`;
 }
 
