@@ -17,8 +17,8 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <excludes>
-        <exclude>*.aot</exclude>
-        <exclude>*.jsa</exclude>
+        <exclude>*.aot*</exclude>
+        <exclude>*.jsa*</exclude>
       </excludes>
     </fileSet>
     <fileSet>

@@ -1,0 +1,66 @@
+# Records the classes that a program loads, and starts later runs with them.
+#
+# The JVM maps such a file into memory and trusts it, so a damaged one ends the JVM with a signal. Therefore each file has a seal
+# beside it: its checksum, and the build of the JDK that recorded it. Without a seal that fits, a program starts without the file.
+# shellcheck disable=SC2154 # jvm.bash sets home, and finds the JDK.
+
+# Adds the options for the class data of $1 (server or client), if they are recorded and whole.
+use_class_data() {
+  local archive
+  name_archive "$1"
+  if user_has class-data || ! is_sealed "$1"; then return; fi
+  # A file for other jars or options is left alone by the JVM, and nobody is told.
+  options+=(-Xlog:disable -Xlog:all=error:stderr)
+  if [[ $archive == *.aot ]]; then
+    # The JVM would move the cache to an address by chance, which takes it 0.2 s, for nobody to know where its classes are.
+    options+=("-XX:AOTCache=$archive" "${no_machine_code[@]}" -XX:ArchiveRelocationMode=0 "-Xlog:aot*=off:stderr" "-Xlog:aot*=off")
+  else
+    options+=("-XX:SharedArchiveFile=$archive" "-Xlog:cds*=off:stderr" "-Xlog:cds*=off")
+  fi
+}
+
+# Runs the class $2 with the other arguments. If it succeeds, its classes replace the class data of $1.
+record_class_data() {
+  local archive part sum status=0
+  name_archive "$1"
+  part=$archive.part
+  rm -f "$part"*
+  if [[ $archive == *.aot ]]; then
+    options+=("-XX:AOTCacheOutput=$part" "${no_machine_code[@]}")
+  else
+    options+=("-XX:ArchiveClassesAtExit=$part")
+  fi
+  run "${@:2}" &
+  trap 'kill -9 $!' EXIT # A signal for this shell ends the JVM, too.
+  wait $! || status=$?
+  trap - EXIT
+  if [[ $status != 0 || ! -s $part ]]; then
+    rm -f "$part"*
+    echo "jangada: could not record $archive" >&2
+    exit 1
+  fi
+  sum=$(cksum <"$part")
+  printf '%s\n%s\n' "$sum" "$java_build" >"$part.seal"
+  touch -r "$part" "$part.seal"
+  rm -f "$archive.seal"
+  mv -f "$part" "$archive"
+  mv -f "$part.seal" "$archive.seal"
+}
+
+# JDK 25 would also keep machine code for the recording processor, and run it on any other (HotSpot: AOTCodeCache::Config::verify).
+no_machine_code=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
+
+name_archive() {
+  archive=$home/lib/$1-$java_version.jsa
+  if [ "$java_version" -ge 25 ]; then archive=${archive%.jsa}.aot; fi
+}
+
+# A member always computes the checksum. A client command saves that time unless the file was written after its seal, or copied.
+is_sealed() {
+  local seal=$archive.seal text=""
+  [[ -r $archive && -r $seal ]] || return 1
+  read -r -d '' text <"$seal" || true
+  [ "${text#*$'\n'}" = "$java_build" ] || return 1
+  if [[ $1 == client && ! $archive -nt $seal && ! $archive -ot $seal ]]; then return 0; fi
+  [ "$(cksum <"$archive" 2>/dev/null)" = "${text%%$'\n'*}" ]
+}

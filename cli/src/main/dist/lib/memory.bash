@@ -1,0 +1,181 @@
+# Sizes the JVM by the memory that the process may use, and chooses the collector (docs/adr/0019). All sizes are in KiB.
+
+MIB=1024
+GIB=$((1024 * MIB))
+# Without a limit of its own, a member shares the machine, and plans with no more than this.
+SHARE_MAX=$((2 * GIB))
+# Up to this heap, the serial collector saves memory and processor time. Its pauses grow with the heap; those of G1 do not.
+SERIAL_HEAP_MAX=$GIB
+
+# Adds the options for a program that runs for long. A member sizes its other parts by the properties, and logs them.
+size_for_server() {
+  local memory heap initial young direct collector huge_pages=/sys/kernel/mm/transparent_hugepage/enabled value
+  size_heap
+  choose_collector "$SERIAL_HEAP_MAX"
+  size_initial_heap $((96 * MIB))
+  young=$((initial / 3 < 20 * MIB ? initial / 3 : 20 * MIB))
+  case "$collector" in
+    # The young generation begins small, and grows with the rest of the heap.
+    UseSerialGC) options+=("-XX:NewSize=${young}k" -XX:NewRatio=4) ;;
+    # G1 sizes it by past pauses. The limit keeps the next pause short if all objects begin to survive, as new watchers do.
+    UseG1GC)
+      options+=(-XX:MaxGCPauseMillis=50)
+      if [ "$heap" -gt "$SERIAL_HEAP_MAX" ] && ! user_has NewRatio; then
+        options+=("-XX:NewSize=${young}k" "-XX:MaxNewSize=$((heap > 4 * GIB ? heap / 64 : 64 * MIB))k")
+      fi
+      ;;
+  esac
+  size_direct_memory
+  options+=("-Djangada.memory=$((memory * 1024))" "-Djangada.memory.direct=$((direct * 1024))" "-Djangada.collector=${collector#Use}")
+  # The kernel may give huge pages only to those who ask. They save processor time, and cost memory.
+  if [[ $memory -ge $((512 * MIB)) && -r $huge_pages ]] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
+    options+=(-XX:+UseTransparentHugePages)
+  fi
+}
+
+# Adds the options for a program that ends soon, and for which pauses do not matter.
+size_for_command() {
+  local memory heap initial collector
+  size_heap
+  choose_collector "$heap"
+  size_initial_heap $((32 * MIB))
+  if [ "$collector" = UseSerialGC ]; then options+=("-Xmn$((initial < 32 * MIB ? initial * 3 / 4 : 24 * MIB))k"); fi
+}
+
+# Adds the options for a program at full load, whose young generation should outlast most of its objects.
+size_for_batch() {
+  local memory heap initial collector
+  size_heap
+  choose_collector "$heap"
+  size_initial_heap "$GIB"
+  options+=(-XX:NewRatio=1)
+}
+
+# Sets memory, which the program plans with, and heap.
+size_heap() {
+  local available is_own value kib
+  find_memory
+  memory=$available
+  $is_own || memory=$((available < SHARE_MAX ? available : SHARE_MAX))
+  if user_size MaxHeapSize; then
+    heap=$kib
+  elif user_has MaxRAMPercentage && [[ $value =~ ^[0-9]+ ]]; then
+    heap=$((available * 10#${BASH_REMATCH[0]} / 100))
+  elif user_has MaxRAMFraction && [[ $value =~ ^[1-9][0-9]*$ ]]; then
+    heap=$((available / value))
+  elif user_has MinRAMPercentage || user_has ErgoHeapSizeLimit; then
+    heap=$((available / 4)) # The JVM's default, which these options change at the edges.
+  else
+    derive_heap
+  fi
+  if [ $((2 * heap)) -gt "$memory" ]; then memory=$((2 * heap < available ? 2 * heap : available)); fi
+}
+
+# The heap leaves room for the JVM itself, for RocksDB and for the buffers of connections: docs/operating.md has a table.
+derive_heap() {
+  if [ "$memory" -ge $((2 * GIB)) ]; then
+    heap=$((memory / 2 < 16 * GIB ? memory / 2 : 16 * GIB))
+  elif [ "$memory" -ge $((576 * MIB)) ]; then
+    heap=$((memory - 256 * MIB < GIB ? memory - 256 * MIB : GIB))
+  else
+    heap=$((memory > 144 * MIB ? (memory - 96 * MIB) * 2 / 3 : 32 * MIB))
+  fi
+  if user_size InitialHeapSize && [ "$kib" -gt "$heap" ]; then heap=$kib; fi
+  options+=("-Xmx${heap}k")
+}
+
+# Sets direct. By default, direct buffers may take as much again as the heap, for which a small memory has no room. The limits for
+# answers and events add up to less than half of the heap.
+size_direct_memory() {
+  local value kib
+  direct=$heap
+  if [ "$memory" -lt $((GIB + 256 * MIB)) ]; then
+    direct=$((heap / 2 > 32 * MIB ? heap / 2 : 32 * MIB))
+  fi
+  if user_size MaxDirectMemorySize; then direct=$kib; fi
+  options+=("-XX:MaxDirectMemorySize=${direct}k")
+}
+
+# Sets collector, which is the serial one for a heap up to $1.
+choose_collector() {
+  local value
+  if user_has collector; then
+    collector=$value
+    return
+  fi
+  collector=UseG1GC
+  if [ "$heap" -le "$1" ] || { user_has UseG1GC && [ "$value" = - ]; }; then collector=UseSerialGC; fi
+  if user_has UseSerialGC && [ "$value" = - ]; then collector=UseG1GC; fi
+  options+=("-XX:+$collector")
+}
+
+# Sets initial to $1, or as near to it as the other sizes allow.
+size_initial_heap() {
+  local value kib
+  initial=$1
+  if user_size young && [ "$kib" -ge "$initial" ]; then initial=$((initial + kib)); fi
+  if [ "$initial" -gt "$heap" ]; then initial=$heap; fi
+  if user_size InitialHeapSize && [ "$kib" -gt 0 ]; then
+    initial=$kib
+  elif ! user_has InitialRAMPercentage; then
+    options+=("-Xms${initial}k")
+  fi
+}
+
+# Succeeds if the user has set a size of the kind $1, and sets kib. The JVM reports a malformed size.
+user_size() {
+  local size='^([0-9]{1,18}|0[xX][0-9a-fA-F]{1,15})([kKmMgGtT]?)$' number
+  user_has "$1" && [[ $value =~ $size ]] || return 1
+  number=${BASH_REMATCH[1]}
+  [[ $number == 0[xX]* ]] || number=10#$number
+  case "${BASH_REMATCH[2]}" in
+    "") kib=$((number / 1024)) ;;
+    [kK]) kib=$((number)) ;;
+    [mM]) kib=$((number * MIB)) ;;
+    [gG]) kib=$((number * GIB)) ;;
+    *) kib=$((number * 1024 * GIB)) ;;
+  esac
+}
+
+# Sets available to the memory that the process may use, and is_own to whether it is meant for this process alone.
+# Tests set system to a folder with their own proc and sys.
+find_memory() {
+  local controllers group
+  available=$SHARE_MAX is_own=false
+  if user_size MaxRAM; then
+    available=$kib is_own=true
+    return
+  fi
+  [ -r "$system/proc/meminfo" ] || return 0
+  read -r _ available _ <"$system/proc/meminfo"
+  if [ ! -r "$system/proc/self/cgroup" ] || { user_has UseContainerSupport && [ "$value" = - ]; }; then return; fi
+  while IFS=: read -r _ controllers group; do
+    case ",$controllers," in
+      ,,) read_limits "$system/sys/fs/cgroup" "$group" memory.max memory.high ;;
+      *,memory,*) read_limits "$system/sys/fs/cgroup/$controllers" "$group" memory.limit_in_bytes memory.stat ;;
+    esac
+  done <"$system/proc/self/cgroup"
+}
+system=""
+
+# Lowers available to the limits in the files $3... of the control group $2 and of those above it. $1 is where groups are mounted.
+# A container may have only its own group mounted there, so the first group that exists is the process's own.
+read_limits() {
+  local group=${2%/} is_first=true file text limit='^([0-9]+)$|hierarchical_memory_limit ([0-9]+)'
+  while true; do
+    if [ -d "$1$group" ]; then
+      for file in "${@:3}"; do
+        [ -r "$1$group/$file" ] || continue
+        read -r -d '' text <"$1$group/$file" || true
+        [[ $text =~ $limit ]] || continue
+        kib=$((${BASH_REMATCH[1]}${BASH_REMATCH[2]} / 1024))
+        [ "$kib" -lt "$available" ] || continue
+        available=$kib
+        if $is_first && [ "$file" != memory.stat ]; then is_own=true; fi
+      done
+      is_first=false
+    fi
+    [[ $group == */* ]] || return 0
+    group=${group%/*}
+  done
+}

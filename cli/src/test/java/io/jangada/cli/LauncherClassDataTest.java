@@ -1,0 +1,117 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scripts give the JVM only recorded classes that are whole, and that the same JDK has recorded. */
+class LauncherClassDataTest {
+    private final Launcher launcher;
+
+    LauncherClassDataTest(@TempDir Path folder) throws IOException {
+        launcher = new Launcher(folder);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25.0.3, train, etcd, server-25.aot", "21.0.9, train, etcd, server-21.jsa",
+        "25.0.3, train-client, etcdctl, client-25.aot"})
+    void changedOrShortFileIsNotUsed(String jdk, String training, String program, String name)
+            throws IOException {
+        launcher.jdk(jdk);
+        launcher.options("jangada", training);
+        Path file = launcher.file("lib/" + name);
+        String whole = Files.readString(file);
+        assertThat(usesClassData(program)).isTrue();
+
+        writeLater(file, whole.replace('c', 'b'));
+        assertThat(usesClassData(program)).isFalse();
+        writeLater(file, whole.substring(0, 4));
+        assertThat(usesClassData(program)).isFalse();
+        writeLater(file, whole);
+        assertThat(usesClassData(program)).as("a copy has another time").isTrue();
+    }
+
+    @Test
+    void memberFindsDamageThatLeftTheFilesTime() throws IOException {
+        launcher.options("jangada", "train");
+        Path file = launcher.file("lib/server-25.aot");
+        FileTime time = Files.getLastModifiedTime(file);
+
+        Files.writeString(file, Files.readString(file).replace('c', 'b'));
+        Files.setLastModifiedTime(file, time);
+
+        assertThat(usesClassData("etcd")).isFalse();
+    }
+
+    @Test
+    void clientCommandComputesNoChecksumOfAnUntouchedFile() {
+        launcher.options("jangada", "train-client");
+        Path failing = launcher.write("tools/cksum", "#!/bin/sh\nexit 1\n");
+        assertThat(failing.toFile().setExecutable(true)).isTrue();
+
+        launcher.with("PATH", failing.getParent() + ":" + System.getenv("PATH"));
+
+        assertThat(usesClassData("etcdctl")).isTrue();
+    }
+
+    @Test
+    void anotherBuildOfTheJdkGetsNoFile() {
+        launcher.options("jangada", "train");
+        launcher.options("jangada", "train-client");
+
+        launcher.jdk("25.0.4");
+
+        assertThat(List.of("etcd", "etcdctl")).noneMatch(this::usesClassData);
+    }
+
+    @Test
+    void fileWithoutASealIsNotUsed() {
+        launcher.write("lib/client-25.aot", "classes");
+
+        assertThat(usesClassData("etcdctl")).isFalse();
+    }
+
+    /* The mock java has written its file by then. Its parent is the script. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 1", "kill -9 $$", "kill -9 $PPID"})
+    void trainingThatFailsLeavesTheEarlierFile(String end) throws IOException {
+        launcher.options("jangada", "train");
+        String earlier = Files.readString(launcher.file("lib/server-25.aot"));
+
+        assertThat(launcher.with("THEN", end).run("jangada", "train").exitCode()).isNotZero();
+
+        launcher.with("THEN", "");
+        assertThat(launcher.file("lib/server-25.aot")).hasContent(earlier);
+        assertThat(usesClassData("etcd")).isTrue();
+    }
+
+    @Test
+    void machineCodeIsNeitherRecordedNorUsed() {
+        List<String> none = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
+
+        assertThat(launcher.options("jangada", "train")).containsAll(none);
+        assertThat(launcher.options("etcd")).containsAll(none);
+    }
+
+    private boolean usesClassData(String program) {
+        return launcher.options(program).stream().anyMatch(option -> option
+                .startsWith("-XX:AOTCache=") || option.startsWith("-XX:SharedArchiveFile="));
+    }
+
+    /* The clock of files may not have moved since the training. */
+    private static void writeLater(Path file, String text) throws IOException {
+        FileTime time = Files.getLastModifiedTime(file);
+        Files.writeString(file, text);
+        Files.setLastModifiedTime(file, FileTime.from(time.toInstant().plusSeconds(2)));
+    }
+}

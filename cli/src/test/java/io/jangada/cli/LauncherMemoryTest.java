@@ -1,0 +1,133 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The scripts size the JVM by the memory that the process may use. */
+class LauncherMemoryTest {
+    private static final String NO_LIMIT_OF_VERSION_1 = "9223372036854771712\n";
+
+    private final Launcher launcher;
+
+    LauncherMemoryTest(@TempDir Path folder) throws IOException {
+        launcher = new Launcher(folder);
+    }
+
+    /* The table in docs/operating.md. */
+    @ParameterizedTest
+    @CsvSource({"192, 64, 32, Serial", "384, 192, 96, Serial", "768, 512, 256, Serial",
+        "1280, 1024, 1024, Serial", "2048, 1024, 1024, Serial", "4096, 2048, 2048, G1",
+        "65536, 16384, 16384, G1"})
+    void limitOfTheContainerDecidesHeapAndCollector(long limitMib, long heapMib, long directMib,
+            String collector) {
+        launcher.machineMib(128 << 10);
+        launcher.containerMib(limitMib);
+
+        assertThat(launcher.options("etcd")).contains(heap(heapMib), memory(limitMib),
+                "-XX:MaxDirectMemorySize=" + (directMib << 10) + "k",
+                "-XX:+Use" + collector + "GC");
+    }
+
+    @Test
+    void memberWithoutALimitLeavesALargeMachineToOthers() {
+        launcher.write("proc/self/cgroup", "0::/\n");
+        launcher.write("sys/fs/cgroup/memory.max", "max\n");
+
+        assertThat(launcher.options("etcd")).contains(heap(1024), memory(2048),
+                "-XX:+UseSerialGC");
+    }
+
+    @Test
+    void limitAboveTheMachinesMemoryDoesNotCount() {
+        launcher.machineMib(768);
+        launcher.containerMib(4096);
+
+        assertThat(launcher.options("etcd")).contains(heap(512), memory(768));
+    }
+
+    @Test
+    void systemWithoutProcGetsTheHeapOfALargeMachine() throws IOException {
+        Files.delete(launcher.file("proc/meminfo"));
+
+        assertThat(launcher.options("etcd")).contains(heap(1024));
+    }
+
+    @Test
+    void clientCommandStaysWithinTheContainerAndKeepsTheCheapCollector() {
+        launcher.containerMib(192);
+        assertThat(launcher.options("etcdctl", "get", "k")).contains(heap(64));
+
+        launcher.containerMib(4096);
+        assertThat(launcher.options("etcdctl", "get", "k")).contains("-XX:+UseSerialGC");
+    }
+
+    @Test
+    void serviceGetsTheLowestLimitOfItsGroupAndThoseAbove() {
+        launcher.write("proc/self/cgroup", "0::/system.slice/jangada.service\n");
+        launcher.write("sys/fs/cgroup/system.slice/jangada.service/memory.max", bytes(4096));
+        launcher.write("sys/fs/cgroup/system.slice/jangada.service/memory.high", bytes(768));
+        assertThat(launcher.options("etcd")).contains(heap(512));
+
+        launcher.write("sys/fs/cgroup/system.slice/memory.max", bytes(384));
+        assertThat(launcher.options("etcd")).contains(heap(192));
+    }
+
+    @Test
+    void limitOfAGroupAboveIsSharedWithOthers() {
+        launcher.write("proc/self/cgroup", "0::/pods/one\n");
+        launcher.write("sys/fs/cgroup/pods/one/memory.max", "max\n");
+        launcher.write("sys/fs/cgroup/pods/memory.max", bytes(16 << 10));
+
+        assertThat(launcher.options("etcd")).contains(heap(1024));
+    }
+
+    /* Docker mounts the container's group at the root, while the process sees the whole path. */
+    @Test
+    void groupOfVersionOneIsFoundAtTheRootOfItsMount() {
+        launcher.write("proc/self/cgroup",
+                "5:cpu,cpuacct:/docker/a:b\n4:memory:/docker/a:b\n0::/\n");
+        launcher.write("sys/fs/cgroup/memory/memory.limit_in_bytes", bytes(4096));
+
+        assertThat(launcher.options("etcd")).contains(heap(2048));
+    }
+
+    @Test
+    void groupOfVersionOneTellsTheLimitOfHiddenGroupsAboveIt() {
+        launcher.write("proc/self/cgroup", "4:memory:/\n");
+        launcher.write("sys/fs/cgroup/memory/memory.limit_in_bytes", NO_LIMIT_OF_VERSION_1);
+        launcher.write("sys/fs/cgroup/memory/memory.stat", "cache 5\nhierarchical_memory_limit "
+                + bytes(384) + "hierarchical_memsw_limit " + NO_LIMIT_OF_VERSION_1);
+
+        assertThat(launcher.options("etcd")).contains(heap(192));
+    }
+
+    @Test
+    void usersFigureForTheMemoryReplacesTheContainers() {
+        launcher.containerMib(192);
+
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", "-XX:MaxRAM=768m").options("etcd"))
+                .contains(heap(512));
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", "-XX:-UseContainerSupport").options("etcd"))
+                .contains(heap(1024));
+    }
+
+    private static String heap(long mib) {
+        return "-Xmx" + (mib << 10) + "k";
+    }
+
+    private static String memory(long mib) {
+        return "-Djangada.memory=" + (mib << 20);
+    }
+
+    private static String bytes(long mib) {
+        return (mib << 20) + "\n";
+    }
+}

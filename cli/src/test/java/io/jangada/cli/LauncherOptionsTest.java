@@ -1,0 +1,90 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The user's options for the JVM win over those of the scripts. A real JVM tells the result. */
+class LauncherOptionsTest {
+    private final Launcher launcher;
+
+    LauncherOptionsTest(@TempDir Path folder) throws IOException {
+        launcher = new Launcher(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JANGADA_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
+        "_JAVA_OPTIONS"})
+    void everyVariableWins(String variable) {
+        launcher.with(variable, "-XX:+UseParallelGC -Xmx64m -Xss1m -XX:-ExitOnOutOfMemoryError");
+
+        assertThat(launcher.flags("etcd")).containsEntry("UseParallelGC", "true")
+                .containsEntry("MaxHeapSize", "67108864").containsEntry("ThreadStackSize", "1024")
+                .containsEntry("ExitOnOutOfMemoryError", "false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd, -Xms2g, MaxHeapSize, 2147483648", "etcd, -Xmx4g, UseG1GC, true",
+        "etcd, -Xmx4g -Xmx0x20000000, UseSerialGC, true",
+        "etcd, -Xmx4g -XX:-UseG1GC, UseSerialGC, true", "etcd, -XX:-UseSerialGC, UseG1GC, true",
+        "etcd, -Xms16m, InitialHeapSize, 16777216", "etcd, -Xmn128m, NewSize, 134217728",
+        "etcd, -XX:MaxRAM=8g -XX:MaxRAMPercentage=25.0, MaxHeapSize, 2147483648",
+        "etcd, -XX:MaxDirectMemorySize=1m, MaxDirectMemorySize, 1048576",
+        "etcdctl, -Xmx16m, MaxHeapSize, 16777216", "etcdctl, -XX:+UseG1GC, UseG1GC, true",
+        "etcdctl, -XX:TieredStopAtLevel=4, TieredStopAtLevel, 4"})
+    void otherOptionsMakeRoom(String program, String options, String flag, String value) {
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", options).flags(program))
+                .containsEntry(flag, value);
+    }
+
+    @Test
+    void versionIsPrintedWithAnotherCollector() {
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC").flags("etcd", "--version"))
+                .containsEntry("UseG1GC", "true");
+    }
+
+    @Test
+    void filesOfOptionsWin() {
+        Path flags = launcher.write("flags", "+UseParallelGC\n");
+        Path inner = launcher.write("inner", "-XX:Flags=" + flags + "\r\n-Xmx64m\r\n");
+        Path outer = launcher.write("two words", """
+                # Don't take -Xms2g.
+                -Dnote="not -Xms3g" '-XX:VMOptionsFile=%s'
+                """.formatted(inner));
+
+        assertThat(launcher.with("JDK_JAVA_OPTIONS", "\"@" + outer + "\"").flags("etcd"))
+                .containsEntry("UseParallelGC", "true").containsEntry("MaxHeapSize", "67108864");
+    }
+
+    @Test
+    void mistakesAreLeftToTheJvm() {
+        Path loop = launcher.write("loop", "@" + launcher.file("loop") + " 'open");
+        launcher.with("JANGADA_JAVA_OPTS", "-Xmx1x -Xms -XX:MaxRAM=09 @missing @" + loop);
+
+        assertThat(launcher.options("etcd")).contains("-Xmx1x", "@missing");
+    }
+
+    @Test
+    void usersLibrariesAreFoundBesideOurs() {
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Djava.library.path=/own").options("etcd"))
+                .contains("-Djava.library.path=/own:" + launcher.file("lib/native"));
+    }
+
+    @Test
+    void recordedClassesYieldToTheUsersSharingAndLog() {
+        launcher.options("jangada", "train");
+        assertThat(launcher.options("etcd")).contains("-Xlog:disable");
+
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Xlog:gc").options("etcd"))
+                .doesNotContain("-Xlog:disable").anyMatch(word -> word.contains("AOTCache="));
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Xshare:off").options("etcd"))
+                .noneMatch(word -> word.contains("AOTCache="));
+    }
+}
