@@ -2,17 +2,16 @@
 package io.jangada.cli.print;
 
 import com.google.protobuf.ByteString;
+import io.jangada.server.config.GoDuration;
 import io.jangada.server.internal.ByteSizes;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Locale;
 
 /** Texts in the format of Go's library, which etcdctl's output has. */
 public final class GoText {
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
     private GoText() {}
 
     /** The text in double quotes, with escapes for characters that are not printable (Go's %q). */
@@ -67,29 +66,7 @@ public final class GoText {
 
     /** A duration that is not negative. Below a second, it is in the largest suitable unit; otherwise in hours, minutes and seconds. */
     public static String duration(long nanos) {
-        if (nanos == 0) {
-            return "0s";
-        }
-        if (nanos < 1_000) {
-            return nanos + "ns";
-        }
-        if (nanos < 1_000_000) {
-            return decimal(nanos, 3) + "µs";
-        }
-        if (nanos < NANOS_PER_SECOND) {
-            return decimal(nanos, 6) + "ms";
-        }
-        long minutes = nanos / NANOS_PER_SECOND / 60;
-        String seconds = decimal(nanos - minutes * 60 * NANOS_PER_SECOND, 9) + "s";
-        if (minutes == 0) {
-            return seconds;
-        }
-        return (minutes < 60 ? "" : minutes / 60 + "h") + minutes % 60 + "m" + seconds;
-    }
-
-    private static String decimal(long nanos, int digits) {
-        BigDecimal value = BigDecimal.valueOf(nanos, digits).stripTrailingZeros();
-        return value.toPlainString();
+        return GoDuration.text(Duration.ofNanos(nanos));
     }
 
     private static String hexByte(byte value) {

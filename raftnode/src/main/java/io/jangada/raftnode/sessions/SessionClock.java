@@ -30,7 +30,8 @@ public final class SessionClock {
         this.group = group;
         this.member = member;
         this.isAheadBy = isAheadBy;
-        limit = idleMax.dividedBy(2);
+        // Duration.dividedBy would initialize BigDecimal, which slows the start on JDK 25.
+        limit = Duration.ofMillis(idleMax.toMillis() / 2);
     }
 
     /** Whether to refuse commands that carry the time of day. Logs each change. */

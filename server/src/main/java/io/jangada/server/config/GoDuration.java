@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,21 +63,30 @@ public final class GoDuration {
             return nanos == 0 ? "0s" : nanos + "ns";
         }
         if (nanos < 1_000_000) {
-            return shifted(nanos, 3) + "µs";
+            return decimal(nanos, 1_000) + "µs";
         }
         if (nanos < SECOND_NANOS) {
-            return shifted(nanos, 6) + "ms";
+            return decimal(nanos, 1_000_000) + "ms";
         }
         long minutes = duration.toMinutes();
-        String seconds = shifted(nanos % (60 * SECOND_NANOS), 9) + "s";
+        String seconds = decimal(nanos % (60 * SECOND_NANOS), SECOND_NANOS) + "s";
         if (minutes == 0) {
             return seconds;
         }
         return (minutes < 60 ? "" : minutes / 60 + "h") + minutes % 60 + "m" + seconds;
     }
 
-    private static String shifted(long nanos, int digits) {
-        BigDecimal number = BigDecimal.valueOf(nanos, digits);
-        return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
+    /* Avoids BigDecimal: in JDK 25, its first use computes a table of huge powers, which a probe would pay for. */
+    private static String decimal(long nanos, long unitNanos) {
+        StringBuilder text = new StringBuilder().append(nanos / unitNanos);
+        long rest = nanos % unitNanos;
+        if (rest != 0) {
+            text.append('.');
+        }
+        for (long digit = unitNanos / 10; rest != 0; digit /= 10) {
+            text.append(rest / digit);
+            rest %= digit;
+        }
+        return text.toString();
     }
 }
