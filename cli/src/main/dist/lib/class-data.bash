@@ -4,7 +4,7 @@
 # beside it: its checksum, and the build of the JDK that recorded it. Without a seal that fits, a program starts without the file.
 # shellcheck disable=SC2154 # jvm.bash sets home, and finds the JDK.
 
-# Adds the options for the class data of $1 (server or client), if they are recorded and whole.
+# Adds the options for the class data of $1 (server, client or probe), if they are recorded and whole.
 use_class_data() {
   local archive
   name_archive "$1"
@@ -61,6 +61,6 @@ is_sealed() {
   [[ -r $archive && -r $seal ]] || return 1
   read -r -d '' text <"$seal" || true
   [ "${text#*$'\n'}" = "$java_build" ] || return 1
-  if [[ $1 == client && ! $archive -nt $seal && ! $archive -ot $seal ]]; then return 0; fi
+  if [[ $1 != server && ! $archive -nt $seal && ! $archive -ot $seal ]]; then return 0; fi
   [ "$(cksum <"$archive" 2>/dev/null)" = "${text%%$'\n'*}" ]
 }

@@ -39,6 +39,8 @@ if [ "$java_version" -ge 24 ]; then
 fi
 if [ "$java_version" -ge 25 ]; then
   options+=(-XX:+UseCompactObjectHeaders)
+  # With recorded profiles, the JVM would compile each method that the training has used often, however seldom this command uses it.
+  client_options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
 fi
 if [ -t 1 ]; then
   options+=(-Djangada.terminal=true)

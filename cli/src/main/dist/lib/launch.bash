@@ -16,6 +16,8 @@ esac
 
 # shellcheck source=cli/src/main/dist/lib/jvm.bash
 . "$home/lib/jvm.bash"
+# shellcheck source=cli/src/main/dist/lib/probe.bash
+. "$home/lib/probe.bash"
 
 if [ "$*" = "server --version" ]; then
   # With the usual options and class data, the JVM would take over twice as long.
@@ -39,10 +41,14 @@ case "$command" in
     recorded=client
     options+=("${client_options[@]}")
     size_for_command
+    if [ "$command" = train-probe ] || is_probe "$@"; then prepare_probe "$@"; fi
     ;;
 esac
 
-if [[ $command == train* ]]; then
+if [ "$command" = train-probe ]; then
+  record_class_data "$recorded" io.jangada.cli.TrainProbe
+  exit
+elif [[ $command == train* ]]; then
   record_class_data "$recorded" io.jangada.cli.Main "$@"
   exit
 fi

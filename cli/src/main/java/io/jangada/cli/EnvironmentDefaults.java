@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.client.FlagVariables;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -11,8 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The value of a flag that is not on the command line. It comes from JANGADA_NAME, then from ETCD_NAME as in etcd, then from the flag's
- * default. etcdctl's global flags use ETCDCTL_NAME instead, and the flags of its single commands have no variables. As in etcd, an empty
- * variable counts as not set.
+ * default. etcdctl's global flags use ETCDCTL_NAME instead, and the flags of its single commands have no variables.
  */
 final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
@@ -27,29 +26,15 @@ final class EnvironmentDefaults implements IDefaultValueProvider {
                 || option.usageHelp() || option.versionHelp()) {
             return null;
         }
-        String variable = option.longestName().substring(2).toUpperCase(Locale.ROOT).replace('-',
-                '_');
-        for (String prefix : prefixes(option)) {
-            String value = environment.get(prefix + variable);
-            if (value != null && !value.isEmpty()) {
-                return option.typeInfo().isBoolean() ? goBoolean(value) : value;
-            }
-        }
-        return null;
-    }
-
-    /** Converts Go's short words for true and false. */
-    private static String goBoolean(String value) {
-        return switch (value) {
-            case "1", "t", "T" -> "true";
-            case "0", "f", "F" -> "false";
-            default -> value;
-        };
+        var variables = new FlagVariables(environment, prefixes(option));
+        return (option.typeInfo().isBoolean()
+                ? variables.bool(option.longestName())
+                : variables.text(option.longestName())).orElse(null);
     }
 
     private static List<String> prefixes(OptionSpec option) {
         if (Etcdctl.isGlobal(option)) {
-            return List.of("JANGADA_", "ETCDCTL_");
+            return FlagVariables.GLOBAL_PREFIXES;
         }
         return Etcdctl.has(option.command()) ? List.of() : List.of("JANGADA_", "ETCD_");
     }

@@ -13,6 +13,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports errors of the program: one line on standard error, never a stack trace, and an exit code. */
 final class Failures {
+    /** The beginning of etcdctl's errors. */
+    static final String ETCDCTL_PREFIX = "Error: ";
+
     private static final int FAILED = 1;
     /** Commands of jangada-proof, which users may look for in this program. */
     private static final Set<String> OF_PROOF = Set.of("simulate", "torture", "conformance",
@@ -87,6 +90,6 @@ final class Failures {
     /** etcdctl's commands start their errors like etcdctl. */
     private static String prefix(CommandSpec command) {
         boolean isEtcds = Etcdctl.has(command) || Tool.etcds(command.root().name()).isPresent();
-        return isEtcds ? "Error: " : "jangada: ";
+        return isEtcds ? ETCDCTL_PREFIX : "jangada: ";
     }
 }

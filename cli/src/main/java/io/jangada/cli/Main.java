@@ -5,6 +5,7 @@ import io.jangada.cli.log.Logging;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,10 +36,25 @@ public final class Main {
         if (args.length > 1 && args[0].equals("doctor") && args[1].equals("server")) {
             return DoctorServerCommand.execute(List.of(args).subList(2, args.length));
         }
+        boolean isEtcdctl = args.length > 0 && args[0].equals("etcdctl");
+        Optional<Callable<Integer>> plain = PlainCall.of(
+                List.of(args).subList(isEtcdctl ? 1 : 0, args.length),
+                System.getenv());
+        if (plain.isPresent()) {
+            return run(plain.get());
+        }
         Optional<Tool> etcds = args.length > 0 ? Tool.etcds(args[0]) : Optional.empty();
         return etcds.isPresent()
                 ? run(etcds.get(), Arrays.copyOfRange(args, 1, args.length))
                 : run(Tool.JANGADA, args);
+    }
+
+    private static int run(Callable<Integer> etcdctls) {
+        try {
+            return etcdctls.call();
+        } catch (Exception failure) {
+            return Failures.report(failure, Failures.ETCDCTL_PREFIX);
+        }
     }
 
     /** Runs {@code args} as those of {@code tool}, and returns the exit code. Called after logs are set up. */

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -8,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@link TrainCommand}
- * runs it, and passes the members' addresses in the environment.
+ * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} in a process of its own.
  */
 @Command(name = "train-client", hidden = true)
 final class TrainClientCommand implements Callable<Integer> {
@@ -27,13 +29,19 @@ final class TrainClientCommand implements Callable<Integer> {
     private String keyFolder = "";
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException, InterruptedException {
         COMMANDS.forEach(command -> run(command.split(" ")));
         String certificate = keyFolder + "/cert.pem";
         run("get", "key", "--endpoints", tlsEndpoint, "--insecure-skip-tls-verify");
         run("get", "key", "--endpoints", tlsEndpoint, "--cacert", certificate, "--cert",
                 certificate, "--key", keyFolder + "/key.pem");
-        return 0;
+        run("endpoint", "health", "--endpoints", tlsEndpoint, "--cacert", certificate);
+        return trainProbe();
+    }
+
+    private static int trainProbe() throws IOException, InterruptedException {
+        Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
+        return new ProcessBuilder(program.toString(), "train-probe").inheritIO().start().waitFor();
     }
 
     private static void run(String... command) {

@@ -17,20 +17,22 @@ import picocli.CommandLine.Option;
 
 /** etcdctl's global flags, which every client command has. */
 public final class ClientOptions {
-    @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = "127.0.0.1:2379", hidden = true, description = "Members to ask, separated by commas (default: ${DEFAULT-VALUE}).")
+    private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
+
+    @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = DEFAULT_ENDPOINT, hidden = true, description = "Members to ask, separated by commas (default: ${DEFAULT-VALUE}).")
     private List<String> endpoints = List.of();
 
     @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "How long one of several members may take to answer at all; 0 for as long as a request (default: ${DEFAULT-VALUE}).")
-    private Duration dialTimeout = Duration.ZERO;
+    private Duration dialTimeout = Duration.ofSeconds(2);
 
     @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "How long a request may take (default: ${DEFAULT-VALUE}).")
-    private Duration commandTimeout = Duration.ZERO;
+    private Duration commandTimeout = Duration.ofSeconds(5);
 
     @Option(names = "--keepalive-time", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "The time between pings on a connection in use (default: ${DEFAULT-VALUE}).")
-    private Duration keepaliveTime = Duration.ZERO;
+    private Duration keepaliveTime = Duration.ofSeconds(2);
 
     @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "How long to wait for the answer to a ping (default: ${DEFAULT-VALUE}).")
-    private Duration keepaliveTimeout = Duration.ZERO;
+    private Duration keepaliveTimeout = Duration.ofSeconds(6);
 
     @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "The user; if the password is missing, the command asks for it.")
     private String user = "";
@@ -62,6 +64,28 @@ public final class ClientOptions {
 
     @Mixin
     private ClientTls tls = new ClientTls();
+
+    /** Flags that picocli will set. */
+    public ClientOptions() {}
+
+    /** Takes the flags from {@code plain}. */
+    public ClientOptions(PlainArguments plain) {
+        endpoints = List.of(plain.text("--endpoints", DEFAULT_ENDPOINT).split(",", 0));
+        dialTimeout = plain.duration("--dial-timeout", dialTimeout);
+        commandTimeout = plain.duration("--command-timeout", commandTimeout);
+        keepaliveTime = plain.duration("--keepalive-time", keepaliveTime);
+        keepaliveTimeout = plain.duration("--keepalive-timeout", keepaliveTimeout);
+        user = plain.text("--user", user);
+        password = plain.text("--password", password);
+        format = plain.text("--write-out", "-w", format);
+        hex = plain.isOn("--hex");
+        token = plain.text("--auth-jwt-token", token);
+        requestBytesMax = plain.smallNumber("--max-request-bytes", requestBytesMax);
+        responseBytesMax = plain.smallNumber("--max-recv-bytes", responseBytesMax);
+        debug = plain.isOn("--debug");
+        discovery.take(plain);
+        tls.take(plain);
+    }
 
     /** The work of a command once there is a client. */
     public interface Work {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
@@ -42,6 +43,9 @@ public final class ClientTls {
     @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use no TLS unless an endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
+    /** Made for the first connection with TLS, and shared by all. Guarded by this object's lock. */
+    private @Nullable SslContext context;
+
     /** Settings from the command's options. */
     public ClientTls() {}
 
@@ -51,6 +55,15 @@ public final class ClientTls {
         this.certificate = certificate;
         this.key = key;
         this.plainByDefault = plainByDefault;
+    }
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        authority = plain.text("--cacert", authority);
+        certificate = plain.text("--cert", certificate);
+        key = plain.text("--key", key);
+        takesEveryone = plain.isOn("--insecure-skip-tls-verify");
+        plainByDefault = plain.bool("--insecure-transport", plainByDefault);
     }
 
     /**
@@ -97,7 +110,14 @@ public final class ClientTls {
         }
     }
 
-    private SslContext sslContext() {
+    private synchronized SslContext sslContext() {
+        if (context == null) {
+            context = readContext();
+        }
+        return context;
+    }
+
+    private SslContext readContext() {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new IllegalArgumentException("--cert and --key belong together");
         }

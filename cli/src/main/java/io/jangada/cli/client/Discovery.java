@@ -22,6 +22,13 @@ public final class Discovery {
     @Option(names = "--insecure-discovery", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Also accept SRV records of members without TLS (default: ${DEFAULT-VALUE}).")
     private boolean takesPlain = true;
 
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        domain = plain.text("--discovery-srv", "-d", domain);
+        suffix = plain.text("--discovery-srv-name", suffix);
+        takesPlain = plain.bool("--insecure-discovery", takesPlain);
+    }
+
     /** The members from the SRV records; {@code otherwise} if no domain is given. */
     List<String> endpoints(List<String> otherwise) {
         if (domain.isEmpty()) {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import picocli.CommandLine.Option;
@@ -9,6 +10,11 @@ import picocli.CommandLine.Option;
 final class ConsistencyFlag {
     @Option(names = "--consistency", paramLabel = "l|s", defaultValue = "l", description = "l: linearizable; s: serializable, from one member's own state (default: ${DEFAULT-VALUE}).")
     private String consistency = "l";
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        consistency = plain.text("--consistency", consistency);
+    }
 
     /**
      * Whether one member may answer from its own state.

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.cli.client.EtcdClient;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.client.Refusals;
 import io.jangada.cli.print.StandardError;
 import java.util.List;
@@ -20,6 +21,11 @@ final class EndpointChoice {
     interface Question {
         /** Asks {@code member}, which listens at {@code endpoint}. */
         void ask(MaintenanceBlockingStub member, String endpoint);
+    }
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        cluster = plain.isOn("--cluster");
     }
 
     /**

@@ -4,6 +4,7 @@ package io.jangada.cli.command;
 import io.jangada.cli.answer.HealthAnswer;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.EtcdClient;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.StandardError;
@@ -17,16 +18,24 @@ import picocli.CommandLine.Mixin;
 
 /** Prints whether each endpoint is healthy. */
 @Command(name = "health", description = "Check whether each endpoint is healthy.", mixinStandardHelpOptions = true)
-final class EndpointHealthCommand implements Callable<Integer> {
+public final class EndpointHealthCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
+    /** A command whose flags picocli will set. */
+    public EndpointHealthCommand() {}
+
+    /** A command that takes its own flags from {@code plain}. */
+    public EndpointHealthCommand(ClientOptions client, PlainArguments plain) {
+        this.client = client;
+        choice.take(plain);
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-
         return client.run((etcd, printer) -> {
             var answers = new ConcurrentLinkedQueue<HealthAnswer.Of>();
             try (EtcdClient chosen = choice.chosen(etcd);

@@ -7,6 +7,7 @@ import io.jangada.api.etcd.RangeRequest.SortTarget;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.CommandFailure;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,23 @@ final class GetArguments implements TxnOperation {
 
     @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END.")
     private List<String> arguments = List.of();
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        prefix = plain.isOn("--prefix");
+        fromKey = plain.isOn("--from-key");
+        limit = plain.number("--limit", limit);
+        order = plain.text("--order", order);
+        sortBy = plain.text("--sort-by", sortBy);
+        revision = plain.number("--rev", revision);
+        keysOnly = plain.isOn("--keys-only");
+        countOnly = plain.isOn("--count-only");
+        valuesOnly = plain.isOn("--print-value-only");
+        streams = plain.isOn("--stream");
+        consistency.take(plain);
+        filter.take(plain);
+        arguments = plain.rest();
+    }
 
     boolean valuesOnly() {
         return valuesOnly;

@@ -6,6 +6,7 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.cli.answer.RangeAnswer;
 import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
 import java.io.IOException;
@@ -21,6 +22,15 @@ public final class GetCommand implements Callable<Integer> {
 
     @Mixin
     private GetArguments arguments = new GetArguments();
+
+    /** A command whose flags picocli will set. */
+    public GetCommand() {}
+
+    /** A command that takes its own flags from {@code plain}. */
+    public GetCommand(ClientOptions client, PlainArguments plain) {
+        this.client = client;
+        arguments.take(plain);
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ package io.jangada.cli.command;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RequestOp;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.ByteText;
 import io.jangada.cli.print.CommandFailure;
 import java.io.IOException;
@@ -31,6 +32,15 @@ final class PutArguments implements TxnOperation {
 
     @Parameters(paramLabel = "KEY [VALUE]", arity = "0..*", description = "The key, and its value; without one, standard input is the value.")
     private List<String> arguments = List.of();
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        lease = plain.text("--lease", lease);
+        previous = plain.isOn("--prev-kv");
+        ignoreValue = plain.isOn("--ignore-value");
+        ignoreLease = plain.isOn("--ignore-lease");
+        arguments = plain.rest();
+    }
 
     /**
      * The request for these arguments.

@@ -4,6 +4,7 @@ package io.jangada.cli.command;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.cli.answer.PutAnswer;
 import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.client.PlainArguments;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,6 +18,15 @@ public final class PutCommand implements Callable<Integer> {
 
     @Mixin
     private PutArguments arguments = new PutArguments();
+
+    /** A command whose flags picocli will set. */
+    public PutCommand() {}
+
+    /** A command that takes its own flags from {@code plain}. */
+    public PutCommand(ClientOptions client, PlainArguments plain) {
+        this.client = client;
+        arguments.take(plain);
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -2,6 +2,7 @@
 package io.jangada.cli.command;
 
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.CommandFailure;
 import picocli.CommandLine.Option;
 
@@ -18,6 +19,14 @@ final class RevisionFilter {
 
     @Option(names = "--max-mod-rev", paramLabel = "REVISION", defaultValue = "0", description = "Only keys that were put last at this revision or before.")
     private long modifyMax;
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        createMin = plain.number("--min-create-rev", createMin);
+        createMax = plain.number("--max-create-rev", createMax);
+        modifyMin = plain.number("--min-mod-rev", modifyMin);
+        modifyMax = plain.number("--max-mod-rev", modifyMax);
+    }
 
     /**
      * Adds the given limits to {@code request}.

@@ -1,0 +1,52 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which calls get the probe's class data, and its fewer jars. TLS needs the others for certificates with name constraints. */
+class LauncherProbeTest {
+    private final Launcher launcher;
+
+    LauncherProbeTest(@TempDir Path folder) throws IOException {
+        launcher = new Launcher(folder);
+        launcher.write("lib/bcpkix-1.jar", "");
+        launcher.options("jangada", "train-probe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl endpoint health", "jangada get k", "etcdctl --hex put k v",
+        "etcdctl --endpoints http://a:1 --command-timeout=1s endpoint -w json health"})
+    void callWithoutTlsIsAProbe(String call) {
+        assertThat(command(call)).contains("probe-25.aot").doesNotContain("bcpkix");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl defrag --data-dir get", "etcdctl --user get defrag",
+        "etcdctl endpoint status", "etcdctl lock get", "etcdctl --cacert=ca.pem get k",
+        "etcdctl get k --cert c --key k", "etcdctl get k --endpoints=https://a:1",
+        "etcdctl --endpoints unixs://a get k", "etcdctl --insecure-transport=false get k",
+        "etcdctl -d example.com get k", "etcdctl get k --discovery-srv=example.com"})
+    void otherCallHasAllJars(String call) {
+        assertThat(command(call)).contains("bcpkix").doesNotContain("probe-25.aot");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCDCTL_ENDPOINTS", "JANGADA_ENDPOINTS", "ETCDCTL_CACERT",
+        "JANGADA_CERT", "ETCDCTL_INSECURE_TRANSPORT", "ETCDCTL_DISCOVERY_SRV"})
+    void variableMayAskForTls(String variable) {
+        launcher.with(variable, "https://a:1");
+
+        assertThat(command("etcdctl get k")).contains("bcpkix");
+    }
+
+    private String command(String call) {
+        String[] words = call.split(" ", 2);
+        return launcher.run(words[0], words[1].split(" ", 0)).output();
+    }
+}
