@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * Builds a bucket's tree while rows are added. Each level has one open node, beginning with the
  * leaf. A full node is written, and the node above it gets an element for it. This needs memory for
- * one page on each level, regardless of the number of rows.
+ * one node on each level, regardless of the number of rows. A leaf has at most 64 KiB before its
+ * last row.
  *
  * <p>A branch never has a single child, because bbolt does not expect that when it merges pages. So
  * a full branch is written without its last child, which begins the next branch. Belongs to its
@@ -17,6 +18,11 @@ import java.util.List;
  */
 final class Tree {
     private static final int CHILDREN_WRITTEN_MIN = 3;
+    /**
+     * A leaf grows by further pages until it has this many used bytes for each free one. If it
+     * ended with its first page, rows of 2 KiB would leave half of the file empty.
+     */
+    private static final int USED_PER_FREE_BYTE = 16;
 
     private final PageSink pages;
     private final List<Level> levels = new ArrayList<>();
@@ -43,8 +49,12 @@ final class Tree {
         }
 
         boolean isFullFor(Element element) {
-            return bytes + element.bytes(isLeaf) > PageSink.PAGE_BYTES
-                    && elements.size() >= (isLeaf ? 1 : CHILDREN_WRITTEN_MIN);
+            if (!isLeaf) {
+                return bytes + element.bytes(false) > PageSink.PAGE_BYTES
+                        && elements.size() >= CHILDREN_WRITTEN_MIN;
+            }
+            int freeBytes = PageSink.pages(bytes) * PageSink.PAGE_BYTES - bytes;
+            return element.bytes(true) > freeBytes && freeBytes <= bytes / USED_PER_FREE_BYTE;
         }
     }
 

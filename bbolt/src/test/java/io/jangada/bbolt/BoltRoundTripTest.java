@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -51,6 +53,23 @@ class BoltRoundTripTest {
         buckets.put("keys", BoltFile.rows(random, 60, 32_768, 10));
         buckets.put("values", BoltFile.rows(random, 40, 20, 200_000));
         check(buckets);
+    }
+
+    /** A backup must fit into the quota that its rows fit into. Each case has the lengths of values that take turns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "300", "1400", "2100", "4100", "9000", "100 4000", "10 4100"})
+    void theFileIsLittleLargerThanItsRows(String lengths) throws IOException {
+        String[] turns = lengths.split(" ", -1);
+        NavigableMap<String, String> rows = new TreeMap<>();
+        long rowBytes = 0;
+        for (int i = 0; rowBytes < 1 << 20; i++) {
+            String key = Long.toString(10_000_000_000_000_000L + i);
+            String value = "v".repeat(Integer.parseInt(turns[i % turns.length]));
+            rows.put(key, value);
+            rowBytes += Format.ELEMENT_BYTES + key.length() + value.length();
+        }
+        check(new TreeMap<>(Map.of("key", rows)));
+        assertThat(Files.size(folder.resolve("db"))).isLessThan(rowBytes * 11 / 10);
     }
 
     @Test
