@@ -33,6 +33,9 @@ public final class ApplyBatch {
     private KeyCounts counts;
     private int countedChanges;
     private long eventBytes;
+    /** The two parts of the {@link Usage} that this batch adds. */
+    private long historyBytes;
+    private long leases;
     private long revision;
     private long compactRevision;
     private @Nullable WriteTxn open;
@@ -140,10 +143,7 @@ public final class ApplyBatch {
     public long commit() {
         checkIdle();
         ended = true;
-        if (!changes.isEmpty()) {
-            pending.put(Table.META, Rows.REVISION, Rows.number(revision));
-        }
-        store.commit(pending, changes,
+        store.commit(pending, changes, new Usage(historyBytes, leases),
                 new Reads(reader, revision, compactRevision, counts()));
         return revision;
     }
@@ -160,6 +160,11 @@ public final class ApplyBatch {
         counts = counts.afterAll(changes.subList(countedChanges, changes.size()));
         countedChanges = changes.size();
         return counts;
+    }
+
+    void grow(long moreHistoryBytes, int moreLeases) {
+        historyBytes += moreHistoryBytes;
+        leases += moreLeases;
     }
 
     void committed(Batch txnChanges, List<Event> events, long txnEventBytes, long txnRevision) {

@@ -9,6 +9,7 @@ import io.jangada.mvcc.backend.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the rows that a compaction at revision C has made obsolete, step by step. These are, for
@@ -48,10 +49,18 @@ final class Compactor {
     private static final int KEYS_BEFORE_DROPPING = 2_000;
     /** The same limit during a compaction, which may take long. */
     private static final int KEYS_BEFORE_DROPPING_MEANWHILE = 100_000;
+    /** A step ends once it has read so much of the versions that it deletes. They may be long. */
+    static final int LOOKED_UP_BYTES_MAX = 4 << 20;
 
     private final Backend backend;
     private final LatestCache cache;
+    private final LiveBytes live;
     private ByteString position;
+    /** Null between two compactions. */
+    private @Nullable ChangeSizes sizes;
+    /** The bytes of the history that the current step frees, and the part that it had to look up. */
+    private long freedBytes;
+    private long lookedUpBytes;
     /** The keys whose rows in CURRENT the last step has deleted. */
     private List<ByteString> dropped = List.of();
     /**
@@ -68,15 +77,22 @@ final class Compactor {
      * Deletes rows of {@code backend}.
      *
      * @param cache follows each deletion
+     * @param live follows each deletion, too
      * @param reads the current state of the backend
      */
-    Compactor(Backend backend, LatestCache cache, Reads reads) {
+    Compactor(Backend backend, LatestCache cache, LiveBytes live, Reads reads) {
         this.backend = backend;
         this.cache = cache;
-        this.finishedRevision = reads.reader().get(Table.META, Rows.FINISHED_COMPACT_REVISION)
-                .map(Rows::number).orElse(-1L);
+        this.live = live;
+        this.finishedRevision = finishedRevision(reads);
         this.target = finishedRevision;
         this.position = ByteString.EMPTY;
+    }
+
+    /** The {@link #finishedRevision()} that {@code state} has stored. */
+    static long finishedRevision(Reads state) {
+        return state.reader().get(Table.META, Rows.FINISHED_COMPACT_REVISION).map(Rows::number)
+                .orElse(-1L);
     }
 
     /** The compact revision whose rows are all deleted; -1 if none. */
@@ -112,10 +128,13 @@ final class Compactor {
         if (walkedAll) {
             deletes.put(Table.META, Rows.FINISHED_COMPACT_REVISION, Rows.number(target));
         }
+        live.add(new Usage(-freedBytes, 0), deletes, reads.revision(),
+                walkedAll ? target : finishedRevision);
         backend.write(deletes);
         cache.written(deletes);
         if (walkedAll) {
             finishedRevision = target;
+            sizes = null;
         }
         if (deletedKeys >= (walkedAll ? KEYS_BEFORE_DROPPING : KEYS_BEFORE_DROPPING_MEANWHILE)) {
             deletedKeys = 0;
@@ -125,11 +144,18 @@ final class Compactor {
     }
 
     private boolean walk(Reads reads, int rowsMax, Batch deletes) {
+        ChangeSizes known = sizes == null ? new ChangeSizes(target - finishedRevision) : sizes;
+        sizes = known;
+        freedBytes = 0;
+        lookedUpBytes = 0;
         try (Cursor changes = reads.reader().cursor(Table.HISTORY, position,
                 Rows.historyFrom(target + 1))) {
             int walked = 0;
-            for (; changes.isValid() && walked < rowsMax; changes.next()) {
-                walkOver(changes, reads, deletes);
+            while (changes.isValid() && walked < rowsMax && lookedUpBytes < LOOKED_UP_BYTES_MAX) {
+                Link link = Version.link(changes.valueHead(Version.HEAD_BYTES_MAX));
+                walkOver(link, changes, reads, deletes);
+                countFreed(link, Usage.changeBytes(link, changes.valueBytes()), known, reads);
+                changes.next();
                 walked++;
             }
             if (changes.isValid()) {
@@ -140,8 +166,7 @@ final class Compactor {
     }
 
     /* Reads only the head of each row. It has nearly all that is needed, and values may be long. */
-    private void walkOver(Cursor changes, Reads reads, Batch deletes) {
-        Link link = Version.link(changes.valueHead(Version.HEAD_BYTES_MAX));
+    private void walkOver(Link link, Cursor changes, Reads reads, Batch deletes) {
         ChangeId change = link.id();
         if (!link.previous().isNone()) {
             deletes.delete(Table.HISTORY, link.previous().row());
@@ -151,9 +176,38 @@ final class Compactor {
             deletes.delete(Table.INDEX, Rows.milestone(Rows.indexOf(key(changes)),
                     change.main(), change.sub()));
         }
-        if (!change.isPut() && change.main() < target) {
+        if (isDropped(change)) {
             dropTombstone(change, key(changes), reads, deletes);
         }
+    }
+
+    /** Whether this compaction deletes {@code change} when it reads it. */
+    private boolean isDropped(ChangeId change) {
+        return !change.isPut() && change.main() >= finishedRevision && change.main() < target;
+    }
+
+    /* A dropped tombstone may be named by a link as well, and must count only once. */
+    private void countFreed(Link link, int bytes, ChangeSizes known, Reads reads) {
+        ChangeId previous = link.previous();
+        if (!previous.isNone() && !isDropped(previous)) {
+            int previousBytes = known.get(previous);
+            freedBytes += previousBytes == ChangeSizes.UNKNOWN
+                    ? lookUp(previous, reads)
+                    : previousBytes;
+        }
+        if (isDropped(link.id())) {
+            freedBytes += bytes;
+        } else {
+            known.put(link.id(), bytes);
+        }
+    }
+
+    /** The size of {@code change}; 0 if the last compaction, or this one before a restart, has deleted it. */
+    private int lookUp(ChangeId change, Reads reads) {
+        int bytes = reads.reader().get(Table.HISTORY, change.row())
+                .map(row -> Usage.changeBytes(Version.link(row), row.size())).orElse(0);
+        lookedUpBytes += bytes;
+        return bytes;
     }
 
     private static ByteString key(Cursor changes) {

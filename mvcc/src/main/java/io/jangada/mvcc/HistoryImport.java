@@ -34,6 +34,8 @@ public final class HistoryImport implements AutoCloseable {
     private boolean isHeld = true;
     private Batch pending = new Batch();
     private ChangeId last = ChangeId.NONE;
+    private long historyBytes;
+    private long leases;
     private boolean ended;
 
     HistoryImport(MvccStore store, Backend backend) {
@@ -71,6 +73,7 @@ public final class HistoryImport implements AutoCloseable {
         ByteString row = Version.encode(link, changed);
         pending.put(Table.CURRENT, key, Version.current(link, changed, row));
         pending.put(Table.HISTORY, id.row(), row);
+        historyBytes += Usage.changeBytes(link, row.size());
         if (link.isMilestone()) {
             pending.put(Table.INDEX, Rows.milestone(Rows.indexOf(key), id.main(), id.sub()),
                     Rows.milestoneValue(id.type()));
@@ -142,6 +145,7 @@ public final class HistoryImport implements AutoCloseable {
             throw new IllegalArgumentException("lease id 0");
         }
         pending.put(Table.LEASE, Rows.number(lease.id()), lease.encode());
+        leases++;
         flushIfFull();
     }
 
@@ -199,7 +203,8 @@ public final class HistoryImport implements AutoCloseable {
         ended = true;
         flush();
         dropStrayLeaseKeys();
-        pending.put(Table.META, Rows.REVISION, Rows.number(revision));
+        pending.put(Table.META, Rows.REVISION,
+                LiveBytes.row(revision, new Usage(historyBytes, leases), finishedCompactRevision));
         if (compactRevision > NEVER) {
             pending.put(Table.META, Rows.COMPACT_REVISION, Rows.number(compactRevision));
         }

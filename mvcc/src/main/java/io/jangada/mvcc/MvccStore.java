@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An empty store is at revision 1. Each transaction that changes a key creates the next
  * revision. Reads can use any revision from the compact revision on.
  *
- * <p>Threads: {@link #beginBatch}, {@link #compactStep}, {@link #countKeys}, {@link #restore},
- * {@link #listen} and {@link #close} belong to the apply loop; any thread may call everything else.
+ * <p>Threads: {@link #beginBatch}, {@link #compactStep}, {@link #countKeys}, {@link #countBytes},
+ * {@link #restore}, {@link #listen} and {@link #close} belong to the apply loop; any thread may call
+ * everything else.
  */
 public final class MvccStore implements AutoCloseable {
     private static final long FORMAT_VERSION = 2;
@@ -46,17 +47,28 @@ public final class MvccStore implements AutoCloseable {
     private @Nullable Counting counting;
     /** The survey in progress, or null. */
     private @Nullable KeySurvey survey;
+    /** Null before {@link #countBytes}. */
+    private @Nullable Counting countingBytes;
+    /** The census in progress, or null. Written by the apply loop; read by the thread that closes. */
+    private volatile @Nullable Census census;
+    /** Replaced by the apply loop with the whole state; read by any thread. */
+    private volatile LiveBytes live;
     /** Written by the apply loop after each batch; read by any thread. */
     private volatile Published published;
 
-    /** The threads that count keys. */
+    /** The threads that count keys or bytes. */
     private record Counting(Executor background, Executor applyLoop) {}
 
     private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
         this.cache = new LatestCache(cacheBytesMax);
         this.published = published(snapshot);
-        this.compactor = new Compactor(backend, cache, published.reads());
+        this.live = storedLiveBytes(backend, published.reads());
+        this.compactor = new Compactor(backend, cache, live, published.reads());
+    }
+
+    private static LiveBytes storedLiveBytes(Backend backend, Reads state) {
+        return LiveBytes.load(state, Compactor.finishedRevision(state), backend.sizeBytes());
     }
 
     /**
@@ -210,8 +222,11 @@ public final class MvccStore implements AutoCloseable {
         }
     }
 
-    void commit(Batch pending, List<RevisionEvents> changes, Reads after) {
+    void commit(Batch pending, List<RevisionEvents> changes, Usage growth, Reads after) {
         try {
+            if (!changes.isEmpty() || growth.leases() != 0) {
+                live.add(growth, pending, after.revision(), compactor.finishedRevision());
+            }
             write(pending, changes, after);
         } finally {
             endBatch();
@@ -319,6 +334,60 @@ public final class MvccStore implements AutoCloseable {
         surveyIfWanted();
     }
 
+    /**
+     * Starts to check {@link #dbSizeInUseBytes}, now and after each {@link #restore}. This reads the
+     * leases. It reads the whole history too, unless the bytes {@linkplain #hasCountedBytes are
+     * counted}.
+     *
+     * @param background runs a task that may read the disk for long, while the apply loop continues
+     * @param applyLoop takes the result as a task of the apply loop
+     */
+    public void countBytes(Executor background, Executor applyLoop) {
+        countingBytes = new Counting(background, applyLoop);
+        beginCensus();
+    }
+
+    private void beginCensus() {
+        cancelCensus();
+        Counting by = countingBytes;
+        if (by == null) {
+            return;
+        }
+        ReadView base = view();
+        Census next = new Census(base, live);
+        census = next;
+        try {
+            by.background.execute(() -> next.run()
+                    .ifPresent(error -> by.applyLoop.execute(() -> ended(next, error))));
+        } catch (RejectedExecutionException stopping) {
+            base.close();
+        }
+    }
+
+    private void cancelCensus() {
+        Census running = census;
+        census = null;
+        if (running != null) {
+            running.cancel();
+        }
+    }
+
+    private void ended(Census by, Usage error) {
+        if (census != by) { // The store is closed, or another state has replaced this one.
+            return;
+        }
+        checkNoBatch();
+        census = null;
+        if (live.isCounted() && error.equals(Usage.NONE)) {
+            return;
+        }
+        Reads latest = published.reads();
+        Batch corrected = new Batch();
+        live.correct(error, corrected, latest.revision(), compactor.finishedRevision());
+        backend.write(corrected);
+        publish(latest, latest.counts());
+    }
+
     /** The compact revision whose obsolete rows are all deleted; -1 if none. Any thread. */
     public long finishedCompactRevision() {
         return compactor.finishedRevision();
@@ -351,21 +420,43 @@ public final class MvccStore implements AutoCloseable {
      */
     public void defragment() {
         backend.defragment();
+        live.forgetPeak();
     }
 
-    /** Updates {@link #dbSizeBytes}, which otherwise lags a little behind writes. */
+    /** Updates {@link #diskBytes}, which otherwise lags a little behind writes. */
     public void measure() {
         backend.measure();
     }
 
-    /** The approximate size in memory or on disk, including obsolete rows. */
-    public long dbSizeBytes() {
+    /** The approximate size of the backend, in memory or on disk: compressed, and with obsolete rows. */
+    public long diskBytes() {
         return backend.sizeBytes();
     }
 
-    /** The approximate size without obsolete rows. */
+    /**
+     * The greatest {@link #dbSizeInUseBytes} since the state was opened, replaced or
+     * {@linkplain #defragment defragmented}. Like the size of etcd's file, it does not fall after a
+     * compaction.
+     */
+    public long dbSizeBytes() {
+        return live.peakBytes();
+    }
+
+    /**
+     * The live bytes: the space that the history and the leases would take in etcd's database,
+     * without compression. Stores with the same history and leases have the same figure, once their
+     * bytes {@linkplain #hasCountedBytes are counted}. It falls with each {@link #compactStep}.
+     */
     public long dbSizeInUseBytes() {
-        return backend.sizeInUseBytes();
+        return live.usage().bytes();
+    }
+
+    /**
+     * Whether {@link #dbSizeInUseBytes} is more than an estimate. If an earlier program version has
+     * written the state, or a compaction was interrupted, this needs {@link #countBytes}.
+     */
+    public boolean hasCountedBytes() {
+        return live.isCounted();
     }
 
     /**
@@ -392,10 +483,12 @@ public final class MvccStore implements AutoCloseable {
     void replaced() {
         mark(false);
         publish(published(backend.snapshot()));
-        compactor = new Compactor(backend, cache, published.reads());
+        live = storedLiveBytes(backend, published.reads());
+        compactor = new Compactor(backend, cache, live, published.reads());
         storedCounts = new StoredCounts();
         survey = null;
         surveyIfWanted();
+        beginCensus();
         if (listener != null) {
             listener.restored(revision());
         }
@@ -437,6 +530,7 @@ public final class MvccStore implements AutoCloseable {
     public void close() {
         if (!closed) {
             closed = true;
+            cancelCensus();
             published.release();
             backend.close();
         }

@@ -82,7 +82,7 @@ record Version(Link link, ByteString content) {
     }
 
     /** The size of the encoded {@code link}. The key-value follows it in the row. */
-    private static int linkBytes(Link link) {
+    static int linkBytes(Link link) {
         int bytes = CodedOutputStream.computeUInt64SizeNoTag(link.changes())
                 + CodedOutputStream.computeUInt64SizeNoTag(link.id().main())
                 + CodedOutputStream.computeUInt64SizeNoTag(subAndType(link.id()))

@@ -42,6 +42,9 @@ public final class WriteTxn {
     /** The first event of each key; null until a key changes twice. */
     private @Nullable Map<ByteString, Event> firstEvents;
     private long eventBytes;
+    /** The two parts of the {@link Usage} that this transaction adds. */
+    private long historyBytes;
+    private int leases;
     private boolean ended;
 
     WriteTxn(ApplyBatch batch, Reads base) {
@@ -197,6 +200,7 @@ public final class WriteTxn {
             throw new LeaseExistsException(id);
         }
         changes.put(Table.LEASE, Rows.number(id), new Lease(id, ttlSeconds).encode(grantIndex));
+        leases++;
     }
 
     /** The grant index of the lease {@code id}; 0 if it has none, or there is no such lease. */
@@ -250,6 +254,7 @@ public final class WriteTxn {
         changes.add(deletions);
         if (ends) {
             changes.delete(Table.LEASE, Rows.number(id));
+            leases--;
         }
         return ends;
     }
@@ -275,6 +280,7 @@ public final class WriteTxn {
     public long commit() {
         long revision = revision();
         end();
+        batch.grow(historyBytes, leases);
         batch.committed(changes, events, eventBytes, revision);
         return revision;
     }
@@ -324,6 +330,7 @@ public final class WriteTxn {
         ByteString row = Version.encode(link, event.keyValue());
         into.put(Table.CURRENT, key, Version.current(link, event.keyValue(), row));
         into.put(Table.HISTORY, change.row(), row);
+        historyBytes += Usage.changeBytes(link, row.size());
         if (link.isMilestone()) {
             into.put(Table.INDEX,
                     Rows.milestone(Rows.indexOf(key), change.main(), change.sub()),

@@ -65,7 +65,9 @@ final class LatestCacheTest {
         backend.write(batch);
         cache.written(batch);
         Reads reads = new Reads(backend.snapshot(), 3, 3, KeyCounts.UNKNOWN);
-        assertThat(new Compactor(backend, cache, reads).step(reads, 10)).isFalse();
+        assertThat(
+                new Compactor(backend, cache, LiveBytes.load(reads, -1, 0), reads).step(reads, 10))
+                .isFalse();
         assertThat(cache.over(backend.snapshot()).get(Table.CURRENT, key)).isEmpty();
     }
 

@@ -121,6 +121,8 @@ final class RandomRun {
     }
 
     void check() {
+        assertThat(store.dbSizeInUseBytes()).as("seed %d", seed)
+                .isEqualTo(StoredRows.liveBytes(store));
         try (ReadView view = store.view(); ReadView other = lazy.view()) {
             assertThat(view.revision()).isEqualTo(model.revision);
             assertThat(view.compactRevision()).isEqualTo(model.compactRevision);

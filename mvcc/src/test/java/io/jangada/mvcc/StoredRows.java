@@ -8,6 +8,7 @@ import io.jangada.mvcc.backend.Table;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /** What the tables of a store hold, read row by row past the store's own rules. */
@@ -63,6 +64,15 @@ final class StoredRows {
             }
         });
         return rows;
+    }
+
+    /** The space that the rows of HISTORY and LEASE would take in etcd. */
+    static long liveBytes(MvccStore store) {
+        AtomicLong bytes = new AtomicLong(Usage.EMPTY_BYTES);
+        forEach(store, Table.HISTORY, (key, value) -> bytes
+                .addAndGet(Usage.CHANGE_OVERHEAD_BYTES + Version.decode(value).content().size()));
+        forEach(store, Table.LEASE, (key, value) -> bytes.addAndGet(Usage.LEASE_BYTES));
+        return bytes.get();
     }
 
     /** All rows of all tables, byte for byte. */

@@ -28,6 +28,8 @@ final class RocksCursor implements Cursor {
     private @Nullable ByteString key;
     /** The buffer for the first bytes of values. */
     private byte[] head = NOTHING;
+    /** The length of the current value; -1 until its head is requested. */
+    private int valueBytes = -1;
     private boolean valid;
 
     RocksCursor(RocksBackend backend, RocksDB database, ColumnFamilyHandle family,
@@ -65,6 +67,7 @@ final class RocksCursor implements Cursor {
     @Override
     public void next() {
         key = null;
+        valueBytes = -1;
         iterator.next();
         checkStatus();
     }
@@ -72,6 +75,7 @@ final class RocksCursor implements Cursor {
     @Override
     public void seek(ByteString to) {
         key = null;
+        valueBytes = -1;
         ByteString target = ByteOrder.compare(to, from) < 0 ? from : to;
         iterator.seek(target.toByteArray());
         checkStatus();
@@ -97,12 +101,13 @@ final class RocksCursor implements Cursor {
         if (head.length != bytesMax) {
             head = new byte[bytesMax];
         }
-        return ByteString.copyFrom(head, 0, Math.min(bytesMax, iterator.value(head)));
+        valueBytes = iterator.value(head);
+        return ByteString.copyFrom(head, 0, Math.min(bytesMax, valueBytes));
     }
 
     @Override
     public int valueBytes() {
-        return iterator.value(NOTHING);
+        return valueBytes >= 0 ? valueBytes : iterator.value(NOTHING);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class PutBenchmark {
                 long puts = putsFor(store, batchPuts, valueBytes, keys, second);
                 System.out.printf("%d: %d puts/s, %.1f us cpu each (all threads), %d MB, rss %s%n",
                         second, puts, (cpuNanos() - cpu) / 1e3 / puts,
-                        store.dbSizeBytes() >> 20, rss());
+                        store.diskBytes() >> 20, rss());
             }
             System.out.printf("%d gets/s%n", getsPerSecond(store, keys));
             long persisting = System.nanoTime();
