@@ -54,11 +54,11 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} takes over 500 ms for a write. Give the log a faster disk."
       - alert: JangadaQuotaNearlyUsed
-        expr: etcd_mvcc_db_total_size_in_bytes{job=~".*jangada.*"} / (etcd_server_quota_backend_bytes > 0) > 0.8
+        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*jangada.*"} / (etcd_server_quota_backend_bytes > 0) > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} will soon refuse writes. Compact the history, or raise --quota-backend-bytes."
+          summary: "{{ $labels.instance }} uses over 80 % of its quota. Compact the history, or raise --quota-backend-bytes."
       - alert: JangadaCallsFail
         expr: >-
           sum by (job, instance) (rate(grpc_server_handled_total{job=~".*jangada.*", grpc_type="unary",

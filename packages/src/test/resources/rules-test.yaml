@@ -12,7 +12,8 @@ tests:
       - {series: 'etcd_server_proposals_applied_total{job="sound-jangada", instance="a"}', values: 0+1000x30}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="sound-jangada", instance="a", le="0.1"}', values: 0+10x30}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="sound-jangada", instance="a", le="+Inf"}', values: 0+10x30}
-      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="sound-jangada", instance="a"}', values: 70+0x30}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="sound-jangada", instance="a"}', values: 95+0x30}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="sound-jangada", instance="a"}', values: 70+0x30}
       - {series: 'etcd_server_quota_backend_bytes{job="sound-jangada", instance="a"}', values: 100+0x30}
       - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="OK"}', values: 0+100x30}
       - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="Unavailable"}', values: 0+1x30}
@@ -29,7 +30,7 @@ tests:
       - {series: 'etcd_server_proposals_applied_total{job="jangada", instance="b"}', values: 0+100x30}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="1"}', values: 0+0x30}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="+Inf"}', values: 0+10x30}
-      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="b"}', values: 90+0x30}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="jangada", instance="b"}', values: 90+0x30}
       - {series: 'etcd_server_quota_backend_bytes{job="jangada", instance="b"}', values: 100+0x30}
       - {series: 'grpc_server_handled_total{job="jangada", instance="b", grpc_type="unary", grpc_code="OK"}', values: 0+100x30}
       - {series: 'grpc_server_handled_total{job="jangada", instance="b", grpc_type="unary", grpc_code="Unavailable"}', values: 0+10x30}

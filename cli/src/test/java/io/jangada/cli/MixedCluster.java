@@ -298,7 +298,8 @@ final class MixedCluster {
         }
     }
 
-    private void await(String what, BooleanSupplier condition) {
+    /** Waits for {@code condition}, and fails if a member ends. */
+    void await(String what, BooleanSupplier condition) {
         Cluster.await(what, (int) WAIT_MAX.toSeconds(), () -> {
             assertNoneHasEnded();
             boolean holds = condition.getAsBoolean();

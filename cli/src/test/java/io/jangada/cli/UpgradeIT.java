@@ -6,6 +6,8 @@ import static io.jangada.cli.MixedCluster.Heap.SMALL;
 import static io.jangada.cli.Release.THIS_BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.MixedCluster.Heap;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -124,6 +126,30 @@ class UpgradeIT {
             keys.compare(upgraded);
             cluster.assertAgreement();
             keys.delete(upgraded);
+        });
+    }
+
+    /* The values compress so well that the earlier release takes more than its quota. An alarm would stop the writes of the load. */
+    @Test
+    void aDatabaseAboveItsQuotaGetsAWarningAndNoAlarm() throws Exception {
+        Release earlier = Release.earlier().getLast();
+        int quotaBytes = 48 << 20;
+        List<String> flags = List.of("--quota-backend-bytes=" + quotaBytes);
+        MixedCluster.run(folder, earlier, List.of(DEFAULT), flags, cluster -> {
+            MemberProcess single = cluster.members().getFirst();
+            var megabyte = Calls.put("zeros", Calls.zeros(1 << 20)).build();
+            for (int i = 0; i < 56; i++) {
+                Calls.answered(single, kv -> kv.put(megabyte));
+            }
+
+            upgrade(cluster, single, THIS_BUILD);
+            cluster.await("the grace", () -> single.logged().contains("grace-bytes"));
+            assertThat(single.logged()).contains("the quota is too small");
+            upgrade(cluster, single, THIS_BUILD);
+            Calls.answered(single, kv -> kv.put(megabyte));
+            StatusResponse status = single.maintenance().status(StatusRequest.getDefaultInstance());
+            assertThat(status.getDbSizeInUse()).isGreaterThan(57 << 20);
+            assertThat(status.getErrorsList()).isEmpty();
         });
     }
 

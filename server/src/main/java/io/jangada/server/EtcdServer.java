@@ -55,6 +55,7 @@ import io.jangada.server.http.WarmUp;
 import io.jangada.server.internal.EmptyState;
 import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.internal.Publisher;
+import io.jangada.server.internal.QuotaGrace;
 import io.jangada.server.internal.Readiness;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
@@ -333,8 +334,10 @@ public final class EtcdServer implements AutoCloseable {
                 () -> ending.removed(identity.memberId(), loop), repair::stopped));
         leases.start(started);
         effects.finish(store.compactRevision()); // The last stop may have interrupted a compaction.
-        loops.applyLoop().ifPresent(
-                apply -> apply.execute(() -> store.countKeys(loops.background(), apply)));
+        loops.applyLoop().ifPresent(apply -> apply.execute(() -> {
+            store.countKeys(loops.background(), apply);
+            store.countBytes(loops.background(), apply);
+        }));
         new AutoCompactor(loop, store::revision, () -> started.status().isLeader(),
                 (revision, done) -> compact(started, revision, done))
                 .start(config.autoCompaction());
@@ -342,6 +345,7 @@ public final class EtcdServer implements AutoCloseable {
         new ClusterVersion(started, () -> host.lowestVersion(GROUP), host::version).start();
         FirstVersion first = new FirstVersion(started, Applier.VERSION, host::version);
         first.start();
+        new QuotaGrace(started).start();
         corruption.start(started);
         ReportService reports = judgeHealth(started, host, site);
         LeaderDesk desk = new LeaderDesk(started, leases,
@@ -380,7 +384,7 @@ public final class EtcdServer implements AutoCloseable {
         return reports;
     }
 
-    /* Measures the size of the state often enough to enforce even a small quota. */
+    /* Until an upgrade ends, the quota counts the size on disk. It is measured often enough for a small quota. */
     private static RocksLimits limits(ServerConfig config) {
         RocksLimits limits = RocksLimits.DEFAULT
                 .withOpenFilesMax(Descriptors.ofProcess().forTables());

@@ -13,6 +13,7 @@ import io.jangada.api.etcd.DefragmentRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.SnapshotRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import java.nio.file.Path;
@@ -67,6 +68,29 @@ final class SmallQuotaTest {
             disarm();
             put();
         }
+    }
+
+    @Test
+    void steadyDataNeedsNoDefragmentation() {
+        long revision = 0;
+        for (int round = 0; round < 4; round++) {
+            for (int i = 0; i < QUOTA_BYTES / 2 / VALUE_BYTES; i++) {
+                revision = put();
+            }
+            kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true)
+                    .build());
+            assertThat(status().getDbSizeInUse()).isLessThan(QUOTA_BYTES / 10);
+            assertThat(status().getDbSize()).isBetween(QUOTA_BYTES / 2L, QUOTA_BYTES * 6L / 10);
+        }
+    }
+
+    @Test
+    void backupOfAFullDatabaseIsAboutAsLargeAsTheQuota() {
+        fill();
+        long[] bytes = {0};
+        maintenance.snapshot(SnapshotRequest.getDefaultInstance())
+                .forEachRemaining(part -> bytes[0] += part.getBlob().size());
+        assertThat(bytes[0]).isBetween(QUOTA_BYTES * 9L / 10, QUOTA_BYTES * 12L / 10);
     }
 
     /** Writes one key repeatedly until the quota is exhausted. Returns the last revision. */

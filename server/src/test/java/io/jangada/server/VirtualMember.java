@@ -26,6 +26,17 @@ public final class VirtualMember {
 
     private final VirtualEventLoops loops = new VirtualEventLoops();
     private final EventLoop loop = loop("server");
+    private final long quotaBytes;
+
+    /** A member with the default quota. */
+    public VirtualMember() {
+        this(ServerConfig.DEFAULT_QUOTA_BYTES);
+    }
+
+    /** A member with another quota. */
+    public VirtualMember(long quotaBytes) {
+        this.quotaBytes = quotaBytes;
+    }
 
     private EventLoop loop(String name) {
         return loops.loop(name, thrown -> {
@@ -62,7 +73,9 @@ public final class VirtualMember {
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
                 .network(hub.join(id, loop("wires"))).loops(loops)
                 .random(new SplittableRandom(id)).open();
-        return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).build(), 1, id, store,
+        return new LocalMember(
+                ServerConfig.builder("m", Path.of("/unused")).quotaBackendBytes(quotaBytes).build(),
+                1, id, store,
                 host.start(GroupConfig
                         .builder(1, GroupStart.NEW,
                                 members.stream().map(one -> new Member(one, List.of())).toList())

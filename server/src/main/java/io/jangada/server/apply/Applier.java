@@ -44,6 +44,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.EntryMemory;
+import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.auth.AuthOutcome;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
@@ -350,12 +351,23 @@ public final class Applier implements StateMachine<ApplyResult> {
             ClusterMemberAttrSetRequest set = request.getClusterMemberAttrSet();
             Members.publish(batch, set.getMemberID(), set.getMemberAttributes());
             membersChanged(batch);
+            if (!rules.hasQuotaGrace() && set.getMemberAttributes().getQuotaBytes() == 0) {
+                batch.deleteMeta(GraceRecord.NAME); // An older release serves clients, and counts compressed bytes.
+            }
             return EmptyResponse.getDefaultInstance();
         }
         if (request.hasVersionRaise()) {
             rules = rules("entry " + entry,
                     Math.max(rules.version(), request.getVersionRaise().getVersion()),
                     Members.all(batch));
+            if (Members.all(batch).stream().noneMatch(Member::hasMemberAttributes)) {
+                batch.putMeta(GraceRecord.NAME, GraceRecord.NONE); // The cluster is new: no member has served yet.
+            }
+            return EmptyResponse.getDefaultInstance();
+        }
+        if (request.hasQuotaGraceSet() && rules.hasQuotaGrace()) {
+            batch.putMeta(GraceRecord.NAME,
+                    GraceRecord.encode(request.getQuotaGraceSet().getBytes()));
             return EmptyResponse.getDefaultInstance();
         }
         throw new RequestRejected(EtcdError.NOT_CAPABLE);

@@ -7,6 +7,7 @@ import io.jangada.mvcc.ApplyBatch;
 import io.jangada.raft.model.EntryId;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.EntryMemory;
+import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
@@ -80,6 +81,11 @@ record ApplyRules(int version, long smallestBytes) {
     /** Whether a lease has the index of the entry that granted it. */
     boolean hasGrantIndexes() {
         return version >= THIRD;
+    }
+
+    /** Whether an entry can set the grace of the quota. */
+    boolean hasQuotaGrace() {
+        return version >= GraceRecord.FIRST_VERSION;
     }
 
     /**

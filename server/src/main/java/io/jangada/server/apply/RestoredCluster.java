@@ -5,6 +5,7 @@ import io.jangada.api.membership.Member;
 import io.jangada.mvcc.HistoryImport;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.server.apply.internal.AppliedRecord;
+import io.jangada.server.apply.internal.GraceRecord;
 import java.util.List;
 import java.util.Set;
 
@@ -39,5 +40,6 @@ public final class RestoredCluster {
             int version) {
         members.forEach(member -> Members.put(into, member));
         into.putMeta(AppliedRecord.NAME, AppliedRecord.encode(at, version));
+        into.putMeta(GraceRecord.NAME, GraceRecord.NONE);
     }
 }

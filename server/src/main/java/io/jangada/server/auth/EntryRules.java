@@ -32,7 +32,7 @@ final class EntryRules {
         // Only members propose these entries, on their own behalf.
         for (String members : List.of("lease_checkpoint", "cluster_version_set",
                 "cluster_member_attr_set", "downgrade_info_set", "downgrade_version_test",
-                "corrupt_check", "corrupt_report", "version_raise")) {
+                "corrupt_check", "corrupt_report", "version_raise", "quota_grace_set")) {
             rules.put(field(members).getNumber(), ignored -> NOTHING);
         }
         return Map.copyOf(rules);

@@ -47,7 +47,8 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
         row.addProperty("votes", status.votes());
         row.addProperty("stopped", status.stopped());
         row.addProperty("revision", member.store().revision());
-        row.addProperty("databaseBytes", member.store().dbSizeBytes());
+        row.addProperty("databaseBytes", member.store().dbSizeInUseBytes());
+        row.addProperty("diskBytes", member.store().diskBytes());
         row.addProperty("quotaBytes", member.config().quotaBackendBytes());
         member.store().keys().ifPresent(keys -> row.addProperty("keys", keys));
         Runtime java = Runtime.getRuntime();

@@ -90,11 +90,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
         RaftStatus status = member.status();
-        member.store().measure();
+        long inUseBytes = member.store().dbSizeInUseBytes(); // First, so that it is not above the whole size.
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(member.header(member.store().revision())).setVersion(Versions.ETCD)
                 .setStorageVersion(Versions.STORAGE).setDbSize(member.store().dbSizeBytes())
-                .setDbSizeInUse(member.store().dbSizeInUseBytes())
+                .setDbSizeInUse(inUseBytes)
                 .setDbSizeQuota(Math.max(0, member.config().quotaBackendBytes()))
                 .setLeader(status.leader()).setRaftIndex(status.commit())
                 .setRaftTerm(status.term()).setRaftAppliedIndex(status.applied())

@@ -12,17 +12,22 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.RequestRejected;
+import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The limit for the size of this member's database. It estimates the space of a request as etcd does. If a request would exceed the quota,
- * the member raises an alarm through the log. Then all members refuse writes until an operator disarms the alarm. Thread-safe.
+ * The limit for the live bytes of this member's database (ADR 18). It estimates the space of a request as etcd does. If a request would
+ * exceed the quota, the member raises an alarm through the log. Then all members refuse writes until an operator disarms the alarm.
+ * Thread-safe.
  */
 public final class Quota {
     /** The estimated space for a lease. */
@@ -30,9 +35,16 @@ public final class Quota {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Quota.class);
     private static final long KEY_VALUE_BYTES = 256;
+    /** How long requests pass by a grace that was read before. A refusal always reads it again. */
+    private static final long GRACE_AGE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final LocalMember member;
     private final AtomicBoolean raising = new AtomicBoolean();
+    /** Null until the database is above its quota. Any thread writes and reads it. */
+    private volatile @Nullable Grace grace;
+
+    /** The {@link GraceRecord} at one moment. */
+    private record Grace(OptionalLong bytes, long readNanos) {}
 
     /** The quota of {@code member}. */
     public Quota(LocalMember member) {
@@ -67,23 +79,45 @@ public final class Quota {
      * @throws RequestRejected if the database would exceed the quota
      */
     void check(long bytes) {
-        if (bytes <= 0 || !isOver(bytes)) {
+        long quotaBytes = member.config().quotaBackendBytes();
+        if (bytes <= 0 || quotaBytes <= 0) {
             return;
         }
-        if (!isRaised()) {
-            // The known size may be from before a compaction that has freed space.
-            member.store().measure();
-            if (!isOver(bytes)) {
-                return;
-            }
+        // Read before the size, which is only certain if no compaction was running.
+        long finishedRevision = member.store().finishedCompactRevision();
+        long neededBytes = member.store().dbSizeInUseBytes() + bytes;
+        if (neededBytes < quotaBytes || isSpared(neededBytes, bytes)) {
+            return;
+        }
+        // An unfinished compaction may free enough. It may be one that the other members have finished long ago.
+        if (finishedRevision == member.store().compactRevision() && !isRaised()) {
             raise();
         }
         throw new RequestRejected(EtcdError.NO_SPACE);
     }
 
-    private boolean isOver(long bytes) {
-        long quotaBytes = member.config().quotaBackendBytes();
-        return quotaBytes > 0 && member.store().dbSizeBytes() + bytes >= quotaBytes;
+    /** Whether the grace after an upgrade admits a request for {@code bytes}, with which the database has {@code neededBytes}. */
+    private boolean isSpared(long neededBytes, long bytes) {
+        Grace known = grace;
+        if (known != null && member.nanos() - known.readNanos < GRACE_AGE_NANOS
+                && admits(known, neededBytes, bytes)) {
+            return true;
+        }
+        try (ReadView view = member.store().view()) {
+            known = new Grace(GraceRecord.bytes(view), member.nanos());
+        }
+        grace = known;
+        if (known.bytes.isEmpty()) {
+            member.store().measure(); // The known size may be from before a merge that has freed space.
+        }
+        return admits(known, neededBytes, bytes);
+    }
+
+    /* Until the log sets the grace, a request passes if an older release would let it pass. */
+    private boolean admits(Grace known, long neededBytes, long bytes) {
+        return known.bytes.isPresent()
+                ? neededBytes < known.bytes.getAsLong()
+                : member.store().diskBytes() + bytes < member.config().quotaBackendBytes();
     }
 
     private void raise() {
@@ -91,7 +125,7 @@ public final class Quota {
             return;
         }
         LOGGER.warn("database exceeds its quota quota-size-bytes={} db-size-bytes={}",
-                member.config().quotaBackendBytes(), member.store().dbSizeBytes());
+                member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes());
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();
         member.propose(Caller.MEMBER, InternalRaftRequest.newBuilder().setAlarm(alarm).build(),

@@ -15,7 +15,7 @@ import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 
 /**
- * Publishes this member's name, client URLs and {@link EntryMemory} through the log. It does so again whenever the state has other
+ * Publishes this member's name, client URLs, quota and {@link EntryMemory} through the log. It does so again whenever the state has other
  * values: the log may still get a proposal of an earlier run, which had a larger heap. Server loop.
  */
 public final class Publisher {
@@ -34,10 +34,12 @@ public final class Publisher {
      */
     public Publisher(LocalMember member, long entryBytesMax, Runnable published) {
         this.member = member;
+        long quotaBytes = member.config().quotaBackendBytes();
         this.attributes = Attributes.newBuilder().setName(member.config().name())
                 .addAllClientUrls(member.config().advertiseClientUrls().stream()
                         .map(ServerUrl::text).toList())
-                .setEntryBytesMax(entryBytesMax).build();
+                .setEntryBytesMax(entryBytesMax)
+                .setQuotaBytes(quotaBytes > 0 ? quotaBytes : -1).build();
         this.published = published;
     }
 

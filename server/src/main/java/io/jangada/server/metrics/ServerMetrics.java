@@ -232,10 +232,15 @@ public final class ServerMetrics {
     private void store(LocalMember member) {
         gauge("etcd_server_quota_backend_bytes", "The quota of the database.",
                 () -> member.config().quotaBackendBytes());
-        gauge("etcd_mvcc_db_total_size_in_bytes", "The database on disk.",
+        gauge("etcd_mvcc_db_total_size_in_bytes",
+                "The greatest size in use since the start or the last defragmentation.",
                 () -> member.store().dbSizeBytes());
-        gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The part of it that is in use.",
+        gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
+                "The uncompressed size of history and leases, which the quota limits.",
                 () -> member.store().dbSizeInUseBytes());
+        gauge("jangada_mvcc_db_disk_size_in_bytes",
+                "The compressed database on disk, with the rows that wait in memory for a flush.",
+                () -> member.store().diskBytes());
         total("etcd_debugging_mvcc_db_compaction_keys_total",
                 "Revisions of keys that compactions have deleted.",
                 () -> member.store().compactedRows());

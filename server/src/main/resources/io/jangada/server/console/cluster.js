@@ -54,7 +54,7 @@ function card(member, cluster, before, own) {
     ["Disk", `${time(quantile(forces, 0.5))} a force, 99 % within ${time(quantile(forces, 0.99))}`],
     ["Network", member.self ? "–" : !peer?.connected ? "not connected to this member"
       : total(peer.trips) === 0 ? "connected" : `${time(quantile(peer.trips, 0.5))} there and back`],
-    ["Data", `${number(now.keys)} keys, ${size(now.databaseBytes)} on disk`],
+    ["Data", `${number(now.keys)} keys, ${size(now.diskBytes ?? now.databaseBytes)} on disk`],
     ["Quota", quotaOf(now)],
     ["Memory", `${size(now.heapBytes)} of ${size(now.heapBytesMax)}`],
     certificates && ["TLS", certificates]]));

@@ -88,7 +88,8 @@
  * @property {boolean} votes
  * @property {boolean} stopped
  * @property {number} revision
- * @property {number} databaseBytes
+ * @property {number} databaseBytes what counts for the quota
+ * @property {number} [diskBytes] earlier releases have none: their databaseBytes are those on disk
  * @property {number} quotaBytes
  * @property {number} [keys]
  * @property {number} heapBytes

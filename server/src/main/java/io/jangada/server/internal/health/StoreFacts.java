@@ -11,13 +11,14 @@ import java.util.Map;
 /**
  * The size of a member's database, and the alarms that it has applied. The status of any etcd has these facts too. Immutable.
  *
- * @param bytes the size of the database
+ * @param bytes the size of the database that counts for the quota
  * @param quotaBytes its limit; 0 or less if there is none
+ * @param wantedQuotaBytes the quota that would end the grace after an upgrade; 0 if the member needs no grace
  * @param alarms those of all members
  * @param names the names of all members by ID; a member that has not started has an empty one
  */
-public record StoreFacts(long bytes, long quotaBytes, List<AlarmMember> alarms,
-        Map<Long, String> names) {
+public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
+        List<AlarmMember> alarms, Map<Long, String> names) {
 
     private static final int FULL_PERCENT = 80;
     private static final String FREE_SPACE = "Compact the history (jangada compaction REVISION), then"
@@ -29,20 +30,31 @@ public record StoreFacts(long bytes, long quotaBytes, List<AlarmMember> alarms,
         names = Map.copyOf(names);
     }
 
+    /** The facts of a member that needs no grace. */
+    public StoreFacts(long bytes, long quotaBytes, List<AlarmMember> alarms,
+            Map<Long, String> names) {
+        this(bytes, quotaBytes, 0, alarms, names);
+    }
+
     /** What is wrong with the member {@code name}. The findings for alarms have the same words on all members. */
     public List<Finding> judge(String name) {
         List<Finding> found = new ArrayList<>();
-        if (isNearQuota(bytes, quotaBytes)) {
+        if (quotaBytes > 0 && 100.0 * bytes / quotaBytes >= FULL_PERCENT) {
             found.add(Finding.warning(Check.SPACE, name + " uses " + ByteSizes.text(bytes)
-                    + " of its quota of " + ByteSizes.text(quotaBytes), FREE_SPACE));
+                    + " of its quota of " + ByteSizes.text(quotaBytes), spaceAdvice()));
         }
         alarms.stream().filter(alarm -> alarm.getAlarm() != AlarmType.NONE).map(this::alarm)
                 .forEach(found::add);
         return found;
     }
 
-    static boolean isNearQuota(long bytes, long quotaBytes) {
-        return quotaBytes > 0 && 100.0 * bytes / quotaBytes >= FULL_PERCENT;
+    private String spaceAdvice() {
+        return wantedQuotaBytes == 0
+                ? FREE_SPACE
+                : "Since the upgrade, the quota counts uncompressed bytes; writes go on for now. Raise"
+                        + " --quota-backend-bytes to " + wantedQuotaBytes
+                        + " or more on all members, or"
+                        + " compact the history until half of the quota is free.";
     }
 
     private Finding alarm(AlarmMember alarm) {

@@ -4,6 +4,7 @@ package io.jangada.server.internal.health;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
+import io.jangada.server.internal.QuotaGrace;
 import io.jangada.server.member.LocalMember;
 import java.io.File;
 import java.io.IOException;
@@ -53,16 +54,14 @@ record Stored(StoreFacts store, boolean isLearner, List<DiskFacts.Room> rooms, L
     }
 
     private static StoreFacts store(LocalMember member) {
-        long quotaBytes = member.config().quotaBackendBytes();
-        if (StoreFacts.isNearQuota(member.store().dbSizeBytes(), quotaBytes)) {
-            member.store().measure(); // The known size may be from before a compaction.
-        }
+        member.store().measure(); // For metrics and console: merges change the size on disk without a write.
         try (ReadView view = member.store().view()) {
             Map<Long, String> names = new HashMap<>();
             Members.all(view)
                     .forEach(one -> names.put(one.getID(), one.getMemberAttributes().getName()));
-            return new StoreFacts(member.store().dbSizeBytes(), quotaBytes, Members.alarms(view),
-                    names);
+            return new StoreFacts(member.store().dbSizeInUseBytes(),
+                    member.config().quotaBackendBytes(), QuotaGrace.wantedBytes(member, view),
+                    Members.alarms(view), names);
         }
     }
 

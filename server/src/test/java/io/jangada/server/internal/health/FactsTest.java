@@ -175,6 +175,13 @@ class FactsTest {
                 "problem alarms: NOSPACE on m2: the cluster refuses writes");
     }
 
+    @Test
+    void graceAfterAnUpgradeNamesTheQuotaThatEndsIt() {
+        member.store = new StoreFacts(300, 100, 600, List.of(), Observed.NAMES);
+        assertThat(found()).containsExactly("warning space: m1 uses 300 B of its quota of 100 B");
+        assertThat(advice()).contains("writes go on", "--quota-backend-bytes to 600 or more");
+    }
+
     private String adviceForCorrupt(Map<Long, String> names, long... ids) {
         member.store = new StoreFacts(0, 0,
                 LongStream.of(ids).mapToObj(id -> Observed.alarm(AlarmType.CORRUPT, id)).toList(),
