@@ -49,6 +49,7 @@ if [ "$command" = train-probe ]; then
   record_class_data "$recorded" io.jangada.cli.TrainProbe
   exit
 elif [[ $command == train* ]]; then
+  options+=("${training_options[@]}")
   record_class_data "$recorded" io.jangada.cli.Main "$@"
   exit
 fi

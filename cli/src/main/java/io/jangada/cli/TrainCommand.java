@@ -1,23 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.api.etcd.KVGrpc;
-import io.jangada.api.etcd.PutRequest;
 import io.jangada.cli.log.Logging;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerFlags;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,22 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs three members under load in this process, so that the JVM can record the classes that they load and the methods that they use most.
- * Afterwards it runs {@link TrainClientCommand} in a process of its own. Only the build runs this command.
+ * Runs members in this process, so that the JVM can record the classes that they load and the methods that they use most. Their clients
+ * run in other processes, {@link TrainLoad} and {@link TrainClientCommand}: each start of a member loads all recorded classes.
  */
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
-    /** Enough for the JVM to compile the methods of the JSON API. */
-    private static final int JSON_CALLS = 150;
-
     /** A number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
     @Option(names = "--puts", defaultValue = "15000")
     private int puts;
+
+    private final List<EtcdServer> servers = new ArrayList<>();
 
     @Override
     public Integer call() throws Exception {
@@ -51,92 +40,67 @@ final class TrainCommand implements Callable<Integer> {
         try {
             train(folder);
         } finally {
+            servers.forEach(EtcdServer::close);
             delete(folder);
         }
         return 0;
     }
 
     private void train(Path folder) throws Exception {
-        List<DemoMember.Address> addresses = DemoPorts.any();
-        List<String> endpoints = addresses.stream().map(DemoMember.Address::clientEndpoint)
-                .toList();
-        var servers = new ArrayList<EtcdServer>();
-        try {
-            for (DemoMember.Address address : addresses) {
-                List<String> flags = DemoMember.flags(folder, address, addresses);
-                servers.add(EtcdServer.start(ServerFlags
-                        .config(FlagValues.of(FlagArguments.parse(flags), Map.of()))));
-            }
-            for (EtcdServer server : servers) {
-                server.ready().get(5, TimeUnit.MINUTES);
-            }
-            TrainLoad.run(endpoints, puts);
-            http("http://" + endpoints.getFirst());
-            trainTls(folder.resolve("tls"), endpoints);
-        } finally {
-            servers.forEach(EtcdServer::close);
-        }
+        List<String> plain = cluster(folder, DemoPorts.any(), UnaryOperator.identity());
+        List<DemoMember.Address> pair = DemoPorts.any().subList(0, 2);
+        Path tlsFolder = folder.resolve("tls");
+        String tls = cluster(tlsFolder, pair, TrainCommand::withTls).getFirst();
+        load(plain, tls);
+        clientCommands(plain, "https://" + tls,
+                tlsFolder.resolve(pair.getFirst().name()).resolve("fixtures").resolve("client"));
     }
 
-    /* Records the classes of TLS, and then those of the client. A member needs both ends of the handshake, since it dials its peers. */
-    private static void trainTls(Path folder, List<String> endpoints) throws Exception {
-        List<String> flags = List.of("--data-dir", folder.toString(), "--auto-tls",
-                "--listen-client-urls", "https://127.0.0.1:0", "--advertise-client-urls",
-                "https://127.0.0.1:1", "--listen-peer-urls", "http://127.0.0.1:0");
-        try (EtcdServer server = EtcdServer.start(
-                ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of())))) {
-            server.ready().get(5, TimeUnit.MINUTES);
-            ManagedChannel channel = NettyChannelBuilder
-                    .forAddress(server.clientAddresses().getFirst())
-                    .sslContext(GrpcSslContexts.forClient()
-                            .trustManager(InsecureTrustManagerFactory.INSTANCE).build())
-                    .build();
-            try {
-                KVGrpc.newBlockingStub(channel).put(
-                        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
-            } finally {
-                channel.shutdownNow();
-            }
-            clientCommands(endpoints,
-                    "https://127.0.0.1:" + server.clientAddresses().getFirst().getPort(),
-                    folder.resolve("fixtures").resolve("client"));
+    /** Starts a cluster, and returns its endpoints once it is ready. */
+    private List<String> cluster(Path folder, List<DemoMember.Address> addresses,
+            UnaryOperator<List<String>> flags) throws Exception {
+        for (DemoMember.Address address : addresses) {
+            servers.add(EtcdServer.start(ServerFlags.config(FlagValues.of(
+                    FlagArguments.parse(flags.apply(DemoMember.flags(folder, address, addresses))),
+                    Map.of()))));
         }
+        for (EtcdServer server : servers) {
+            server.ready().get(5, TimeUnit.MINUTES);
+        }
+        return addresses.stream().map(DemoMember.Address::clientEndpoint).toList();
+    }
+
+    private static List<String> withTls(List<String> flags) {
+        return Stream.concat(flags.stream().map(flag -> flag.replace("http://", "https://")),
+                Stream.of("--auto-tls", "--peer-auto-tls")).toList();
+    }
+
+    private void load(List<String> endpoints, String tlsEndpoint)
+            throws IOException, InterruptedException {
+        run("the load", new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
+                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp",
+                System.getProperty("java.class.path"), "io.jangada.cli.TrainLoad",
+                String.join(",", endpoints), tlsEndpoint, Integer.toString(puts)));
     }
 
     private static void clientCommands(List<String> endpoints, String tlsEndpoint, Path keyFolder)
             throws IOException, InterruptedException {
         Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
         ProcessBuilder commands = new ProcessBuilder(program.toString(), "train-client",
-                tlsEndpoint, keyFolder.toString())
-                .inheritIO();
+                tlsEndpoint, keyFolder.toString());
         commands.environment().put("JANGADA_ENDPOINTS", String.join(",", endpoints));
         // The recording JVM is slow, and the building machine may be busy.
         commands.environment().put("JANGADA_COMMAND_TIMEOUT", "5m");
         commands.environment().put("JANGADA_DIAL_TIMEOUT", "5m");
-        int exitCode = commands.start().waitFor();
+        run("the client commands", commands);
+    }
+
+    private static void run(String what, ProcessBuilder program)
+            throws IOException, InterruptedException {
+        int exitCode = program.inheritIO().start().waitFor();
         if (exitCode != 0) {
-            throw new IllegalStateException("client commands ended with " + exitCode);
-        }
-    }
-
-    private static void http(String member) throws IOException {
-        for (String path : List.of("/health", "/version", "/metrics")) {
-            try (InputStream body = URI.create(member + path).toURL().openStream()) {
-                body.readAllBytes();
-            }
-        }
-        for (int i = 0; i < JSON_CALLS; i++) {
-            post(member + "/v3/kv/put");
-            post(member + "/v3/kv/range");
-        }
-    }
-
-    private static void post(String url) throws IOException {
-        var call = (HttpURLConnection) URI.create(url).toURL().openConnection();
-        call.setDoOutput(true);
-        call.getOutputStream().write("{\"key\": \"a2V5\"}".getBytes(StandardCharsets.UTF_8));
-        try (InputStream body = call.getInputStream()) {
-            body.readAllBytes();
+            throw new IllegalStateException(what + " ended with " + exitCode);
         }
     }
 

@@ -1,17 +1,30 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.PutRequest;
 import io.jangada.cli.bench.Bench;
 import io.jangada.cli.bench.Keys;
 import io.jangada.cli.bench.Operation;
 import io.jangada.cli.bench.Pace;
 import io.jangada.cli.bench.Workload;
 import io.jangada.cli.client.EtcdClient;
+import io.jangada.cli.log.Logging;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The load under which the JVM records its profiles: every frequent request, from many clients and from one.
+ * The load under which the members' JVM records its profiles: every frequent request, from many clients and from one, at the leader and at
+ * followers, by gRPC, JSON and TLS. It runs in a process of its own.
  *
  * <p>The load must last until the JVM has optimized the methods of each request. In a later run, the JVM optimizes these methods after
  * some thousand calls. But a recorded method that was not optimized waits for 50,000 calls (HotSpot 25: CompilationPolicy::common,
@@ -20,6 +33,8 @@ import java.util.List;
 final class TrainLoad {
     /** Ends the load on a slow machine. */
     private static final int ROUNDS_MAX = 5;
+    /** The calls of one kind in a round, where a single client makes them. */
+    private static final int CALLS = 150;
     private static final int KEY_COUNT = 200;
     private static final int VALUE_BYTES = 256;
     private static final int READ_PERCENT = 90;
@@ -29,11 +44,16 @@ final class TrainLoad {
 
     private TrainLoad() {}
 
-    /** Runs each kind of request for a second, and repeats that until {@code puts} plain puts are answered. */
-    static void run(List<String> endpoints, int puts) throws IOException, InterruptedException {
+    /** The arguments are the endpoints of a cluster, an endpoint with TLS, and the number of plain puts after which the load ends. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Logging.configure("error", "json");
+        List<String> endpoints = List.of(arguments[0].split(",", -1));
+        int puts = Integer.parseInt(arguments[2]);
         try (var etcd = new EtcdClient(endpoints, TIMEOUT_MILLIS)) {
-            long answered = 0;
+            long answered = send(etcd, Operation.PUT, 1); // Nobody has read yet, so the members become lazy.
+            withTls(arguments[1]);
             for (int round = 0; round < ROUNDS_MAX && answered < puts; round++) {
+                withJson(endpoints);
                 send(etcd, Operation.MIXED, 64);
                 send(etcd, Operation.TXN, 64);
                 send(etcd, Operation.WATCH, 4);
@@ -41,6 +61,44 @@ final class TrainLoad {
                 answered += send(etcd, Operation.PUT, 256);
                 answered += send(etcd, Operation.PUT, 1);
             }
+        }
+    }
+
+    private static void withTls(String endpoint) throws IOException {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
+                .sslContext(GrpcSslContexts.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE).build())
+                .build();
+        try {
+            for (int i = 0; i < CALLS; i++) {
+                KVGrpc.newBlockingStub(channel).put(
+                        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static void withJson(List<String> endpoints) throws IOException {
+        for (String path : List.of("/health", "/version", "/metrics")) {
+            try (InputStream body = URI.create("http://" + endpoints.getFirst() + path).toURL()
+                    .openStream()) {
+                body.readAllBytes();
+            }
+        }
+        for (int i = 0; i < CALLS; i++) {
+            String member = "http://" + endpoints.get(i % endpoints.size());
+            post(member + "/v3/kv/put", "{\"key\": \"a2V5\", \"value\": \"dmFsdWU=\"}");
+            post(member + "/v3/kv/range", "{\"key\": \"a2V5\"}");
+        }
+    }
+
+    private static void post(String url, String json) throws IOException {
+        var call = (HttpURLConnection) URI.create(url).toURL().openConnection();
+        call.setDoOutput(true);
+        call.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+        try (InputStream body = call.getInputStream()) {
+            body.readAllBytes();
         }
     }
 

@@ -15,6 +15,7 @@ import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.local.LocalAddress;
@@ -69,12 +70,15 @@ public final class WarmUp {
     private static PutResponse call(PutRequest request, EventLoopGroup loop) throws IOException {
         // All members in a JVM share the names of these addresses.
         LocalAddress address = new LocalAddress(UUID.randomUUID().toString());
+        // A connection in memory has no keep-alive, and Netty would warn of that.
         Server server = NettyServerBuilder.forAddress(address)
                 .channelType(LocalServerChannel.class).bossEventLoopGroup(loop)
-                .workerEventLoopGroup(loop).directExecutor().addService(new Puts()).build().start();
+                .workerEventLoopGroup(loop).withChildOption(ChannelOption.SO_KEEPALIVE, null)
+                .directExecutor().addService(new Puts()).build().start();
         ManagedChannel channel = NettyChannelBuilder.forAddress(address)
                 .channelType(io.netty.channel.local.LocalChannel.class, LocalAddress.class)
-                .eventLoopGroup(loop).directExecutor().usePlaintext().build();
+                .eventLoopGroup(loop).withOption(ChannelOption.SO_KEEPALIVE, null).directExecutor()
+                .usePlaintext().build();
         try {
             return KVGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).put(request);
