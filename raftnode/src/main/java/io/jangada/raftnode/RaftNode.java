@@ -24,12 +24,14 @@ import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
+import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.apply.LostProposals;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.SlowDisk;
 import io.jangada.raftnode.leadership.ApplyLag;
@@ -100,6 +102,7 @@ public final class RaftNode<R> {
     private final Outbox outbox;
     private final Inbox inbox;
     private final EntryApplier<R> applier;
+    private final LazyApplies applies;
     private final ReadRounds rounds;
     private final LocalReads reads;
     private final Transfers transfers = new Transfers();
@@ -135,6 +138,7 @@ public final class RaftNode<R> {
                 applied.confState());
         parts = new GroupParts(config, host, recovered.storage(), snapshots, peers, standing,
                 new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
+                new Laziness(() -> lazinessChanged(introductions)),
                 new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail),
                 new GuardedLoop(host.applyLoop(), stopped::get, this::fail), this::fail);
         ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
@@ -168,7 +172,7 @@ public final class RaftNode<R> {
                         : Duration.ZERO);
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
                 || machine instanceof SessionStateMachine<?>;
-        outbox = new Outbox(parts);
+        outbox = new Outbox(parts, introductions::isLazy);
         LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
                 List.of(proposer.commands(), proposer.changes()));
         StateMachine<R> guarded = new GuardedMachine<>(machine);
@@ -177,13 +181,14 @@ public final class RaftNode<R> {
                 new ApplyAnswers<>(parts, votingGroup, node, proposer.commands(),
                         proposer.changes(), lost),
                 parts.timeline());
-        inbox = new Inbox(parts, node, votingGroup, outbox, forwarded, lost, applier, stopped::get);
+        applies = new LazyApplies(parts.laziness(), host.memberId(), applier);
+        inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, stopped::get);
         LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
         applyLag = new ApplyLag(standing, ticker, handOver, introductions::keepsUp);
         fullDisks = new FullDisks(parts, handOver, node::step, isFull,
-                introductions::roomChanged);
-        log = new GroupLog(parts, node, applier, fullDisks);
+                introductions::tellNews);
+        log = new GroupLog(parts, node, applier, fullDisks, outbox::respond);
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
         reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
@@ -448,6 +453,8 @@ public final class RaftNode<R> {
 
     private void ticked(long now) {
         long leader = parts.standing().leader();
+        outbox.tick();
+        applies.flush();
         node.tick();
         lookForFirstElection(now);
         rounds.tick(now, leader);
@@ -463,6 +470,14 @@ public final class RaftNode<R> {
         membership.look();
         proposer.expire(now);
         versions.look();
+    }
+
+    /** Any thread. */
+    private void lazinessChanged(Introductions introductions) {
+        parts.nodeLoop().execute(() -> {
+            applies.flush();
+            introductions.tellNews();
+        });
     }
 
     private long coreTerm() {
@@ -516,9 +531,8 @@ public final class RaftNode<R> {
             parts.host().nodeLoop().dealtWith(append.entries().size());
         });
         ready.storageApply().ifPresent(apply -> {
-            outbox.applying(apply);
             parts.storage().applying(apply.entries());
-            applier.submit(apply);
+            applies.submit(apply);
         });
         ready.softState().ifPresent(this::observe);
         ready.droppedReads().forEach(this::dropped);

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.raftnode.log.GroupLog;
+import io.jangada.raftnode.trace.internal.Inside;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,17 +87,17 @@ class GroupLimitsTest {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
-        List<Message> answers = new ArrayList<>();
-        cluster.overhears = message -> {
-            if (message instanceof Message.AppendResponse && message.from() == follower) {
-                answers.add(message);
-            }
-        };
+        GroupCondition condition = GroupCondition.of(cluster.node(follower)::addObserver);
+        List<CompletableFuture<Inside>> during = new ArrayList<>();
+        cluster.loops.loop("test", thrown -> {
+            throw new AssertionError(thrown);
+        }).schedule(() -> during.add(condition.inside()), Duration.ofMinutes(9).toNanos());
         cluster.stalls.forcesTake(follower, Duration.ofMinutes(10));
         cluster.propose(leader, "x");
         cluster.stalls.forcesTake(follower, Duration.ZERO);
         cluster.await(() -> cluster.journal(follower).lines().size() == 1, "it goes on");
-        assertThat(answers).hasSizeBetween(GroupLog.OPEN_MAX, GroupLog.OPEN_MAX + 10);
+        assertThat(during.getFirst().join().openAppendCount()).isBetween(GroupLog.OPEN_MAX,
+                GroupLog.OPEN_MAX + 10);
     }
 
     private static boolean isOverloaded(ReadResult result) {

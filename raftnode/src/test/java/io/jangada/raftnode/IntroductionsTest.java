@@ -81,7 +81,8 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new HostNote.Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()),
-                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of()), true).encode();
+                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of()), true, false)
+                .encode();
     }
 
     private static Bytes reply(Run known, boolean isAlive, long group) {

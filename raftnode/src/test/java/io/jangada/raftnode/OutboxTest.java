@@ -38,63 +38,77 @@ class OutboxTest {
         return cluster.journal(member).lines().size();
     }
 
+    /** Two proposals without a pause. */
+    private void beginBurst() {
+        cluster.propose(leader, "one");
+        cluster.propose(leader, "two");
+        notices.clear();
+    }
+
     @Test
-    void theNextEntriesTellOfACommit() {
+    void inABurstTheNextEntriesTellOfACommit() {
+        beginBurst();
         int before = applied(follower);
         for (int i = 0; i < 100; i++) {
             cluster.propose(leader, "line " + i);
         }
+        cluster.loops.runFor(HELD.dividedBy(2));
         assertThat(notices).isEmpty();
-        assertThat(applied(follower)).isEqualTo(before + 99);
+        assertThat(applied(follower)).isEqualTo(applied(leader) - 1).isGreaterThan(before);
     }
 
     @Test
-    void withoutMoreEntriesACommitIsToldSoon() {
-        int before = applied(follower);
-        cluster.propose(leader, "line");
-        assertThat(applied(follower)).isEqualTo(before);
+    void theLastCommitOfABurstIsToldSoon() {
+        beginBurst();
+        cluster.loops.runFor(HELD.dividedBy(2));
+        assertThat(applied(follower)).isEqualTo(applied(leader) - 1);
         cluster.loops.runFor(HELD);
-        assertThat(applied(follower)).isEqualTo(before + 1);
+        assertThat(applied(follower)).isEqualTo(applied(leader));
         assertThat(notices).hasSize(2);
     }
 
     @Test
+    void aCommitAfterAPauseIsToldAtOnce() {
+        cluster.propose(leader, "line");
+        cluster.loops.runFor(Duration.ofNanos(1));
+        assertThat(applied(follower)).isEqualTo(applied(leader));
+    }
+
+    @Test
+    void aFollowerDoesNotAnswerACommitNotice() {
+        List<Message> sent = new ArrayList<>();
+        cluster.overhears = sent::add;
+        cluster.propose(leader, "line");
+        cluster.loops.runFor(HELD);
+        assertThat(sent).filteredOn(Message.AppendRequest.class::isInstance).hasSize(4);
+        assertThat(sent).filteredOn(Message.AppendResponse.class::isInstance).hasSize(2);
+    }
+
+    @Test
+    void aLostAcknowledgementIsRepeatedAfterTheNextHeartbeat() {
+        cluster.loses = parcel -> parcel.message()
+                .filter(Message.AppendResponse.class::isInstance).isPresent();
+        var result = cluster.node(leader).propose(Journal.line("line"));
+        cluster.loops.runFor(HELD);
+        assertThat(result).isNotDone();
+        cluster.loses = parcel -> false;
+        cluster.loops.runFor(Duration.ofMillis(100));
+        assertThat(result).isCompletedWithValueMatching(ProposalResult.Applied.class::isInstance);
+    }
+
+    @Test
     void aFollowerThatForwardsAProposalIsToldOfItsCommitAtOnce() {
+        beginBurst();
         long begun = cluster.loops.clock().nanos();
         assertThat(cluster.propose(follower, "line")).isInstanceOf(ProposalResult.Applied.class);
         assertThat(cluster.loops.clock().nanos()).isEqualTo(begun);
         assertThat(notices).isNotEmpty();
     }
 
-    @Test
-    void whoAsksIsRememberedUpToABound() {
-        cluster.propose(follower, "line");
-        for (int asker = 0; asker < 500; asker++) {
-            asks(1_000 + asker);
-        }
-        int before = applied(follower);
-        cluster.propose(leader, "line");
-        cluster.loops.runFor(HELD.dividedBy(2));
-        assertThat(applied(follower)).isEqualTo(before + 1);
-        for (int asker = 0; asker < 1_000; asker++) {
-            asks(2_000 + asker);
-        }
-        cluster.loops.runFor(HELD);
-        cluster.propose(leader, "line");
-        cluster.loops.runFor(HELD.dividedBy(2));
-        assertThat(applied(follower)).isEqualTo(before + 1);
-        cluster.loops.runFor(HELD);
-        assertThat(applied(follower)).isEqualTo(before + 2);
-    }
-
-    private void asks(long asker) {
-        var ignored = cluster.node(leader)
-                .inbox().receive(new Message.Propose(asker, leader, List.of()));
-    }
-
     /** It would be turned away, or wait for a leader, if it did not hear that it has to go. */
     @Test
     void whoIsRemovedIsToldAtOnce() {
+        beginBurst();
         long begun = cluster.loops.clock().nanos();
         assertThat(cluster.result(cluster.node(leader).membership().remove(follower)))
                 .isInstanceOf(ChangeResult.Done.class);

@@ -15,6 +15,8 @@ import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.backup.SnapshotStreams;
+import io.jangada.server.calls.internal.LazyMember;
+import io.jangada.server.calls.internal.ReaderGuard;
 import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.concurrency.LockService;
 import io.jangada.server.concurrency.QueueAccess;
@@ -78,11 +80,12 @@ final class ClientServices implements AutoCloseable {
      * @param timelines makes them
      * @param sampler chooses calls for distributed tracing
      * @param reports tells the member's judgement of its health
+     * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
             CorruptGuard corrupt, LongAnswers answers, ResponseBudget budget,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
-            Timelines timelines, Sampler sampler, ReportService reports) {}
+            Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
     /**
      * The services of a member.
@@ -124,7 +127,9 @@ final class ClientServices implements AutoCloseable {
                 new HealthService(member), new TraceService(parts.traces(), access),
                 parts.reports(),
                 ProtoReflectionServiceV1.newInstance());
-        guards = List.of(new RateGuard(config.limits(), clock::nanos), access,
+        parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
+        guards = List.of(new RateGuard(config.limits(), clock::nanos),
+                new ReaderGuard(parts.lazy()::read), access,
                 parts.budget(), parts.corrupt(),
                 new LearnerGuard(member::isLearner),
                 new ApiVersionGuard(),

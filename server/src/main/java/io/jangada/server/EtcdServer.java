@@ -21,6 +21,7 @@ import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.network.tls.TlsContexts;
+import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
@@ -35,6 +36,7 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.JwtTokens;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.auth.Tokens;
+import io.jangada.server.calls.internal.LazyMember;
 import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.cluster.ClusterVersion;
 import io.jangada.server.cluster.VoterPromotion;
@@ -352,12 +354,16 @@ public final class EtcdServer implements AutoCloseable {
                 new ClusterChanges(started, host.network()::isConnected));
         Timelines timelines = new Timelines(traces, node, host::ask, started::name,
                 new RequestLoop(loop), loops.clock(), new SecureRandom());
-        host.answerWith(
-                timelines.answerer(console.attach(started, host.network(), desk)));
+        LazyMember lazy = new LazyMember(node, new RequestLoop(loop));
+        Answerer answerer = timelines.answerer(console.attach(started, host.network(), desk));
+        host.answerWith((from, question, reply) -> {
+            var unusedEnd = lazy.read(); // The console and traces show what this member does.
+            answerer.answer(from, question, reply);
+        });
         console.show(traces);
         ClientServices.Parts parts = new ClientServices.Parts(started, auth, tokens,
                 new LeaderCalls(started, desk, host::ask), corruptGuard, answers, budget,
-                corruption, host::ask, traces, timelines, sampler, reports);
+                corruption, host::ask, traces, timelines, sampler, reports, lazy);
         if (node.status().confState().voters().size() != 1) {
             WarmUp.run(); // Meanwhile, the member finds a leader. A single member does not wait for that.
         }

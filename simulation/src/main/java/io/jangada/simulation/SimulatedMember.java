@@ -132,6 +132,7 @@ final class SimulatedMember {
                     loops.background());
             node.addObserver(parts.flags().observer());
             node.addObserver(new Observer(parts));
+            LazySpells.start(parts.scenario().seed(), node, serverLoop);
             leases.start(member);
             new ClusterVersion(member, () -> host.lowestVersion(GROUP)).start();
             FirstVersion first = new FirstVersion(member, seat.version(), host::version);

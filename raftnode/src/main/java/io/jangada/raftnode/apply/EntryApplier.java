@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * Gives committed entries to a group's state machine, on the apply loop. It takes all entries that
  * wait, forms batches as large as possible, and reports the results. A change of membership ends a
  * batch: the core first puts it into force on the node loop, and then the apply loop continues.
- * Belongs to the apply loop, except {@link #submit}, {@link #restore}, {@link #await},
- * {@link #forgetOver}, {@link #takeState} and {@link #index}, which any thread may call.
+ * Belongs to the apply loop, except {@link #queue}, {@link #wake}, {@link #restore}, {@link #await},
+ * {@link #isAwaited}, {@link #forgetOver}, {@link #takeState} and {@link #index}, which any thread
+ * may call.
  *
  * @param <R> the result of a command
  */
@@ -131,9 +132,16 @@ public final class EntryApplier<R> implements AppliedIndex {
         return applied;
     }
 
-    /** Queues committed entries. */
-    public void submit(StorageApply apply) {
-        submit(new Entries(apply));
+    /** Queues committed entries. They wait for {@link #wake}, or for a caller of {@link #await}. */
+    void queue(StorageApply apply) {
+        inbox.offer(new Entries(apply));
+    }
+
+    /** Whether a caller of {@link #await} waits. */
+    boolean isAwaited() {
+        synchronized (waits) {
+            return !waits.isEmpty();
+        }
     }
 
     /**
@@ -141,15 +149,12 @@ public final class EntryApplier<R> implements AppliedIndex {
      * loop.
      */
     public void restore(SnapshotFile file, Runnable then) {
-        submit(new Restore(file, then));
-    }
-
-    private void submit(Work work) {
-        inbox.offer(work);
+        inbox.offer(new Restore(file, then));
         wake();
     }
 
-    private void wake() {
+    /** Lets the apply loop work off the queue. */
+    void wake() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
@@ -161,7 +166,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         synchronized (waits) { // Each wait as a task of the loop would pile up if the loop hangs.
             waits.add(new Wait(index, waiter));
         }
-        if (applied >= index) {
+        if (applied >= index || !inbox.isEmpty()) {
             // Otherwise, the loop checks the waits after it has raised the index.
             wake();
         }

@@ -37,9 +37,10 @@ public sealed interface HostNote {
      * @param conduct what must be the same on all members; an earlier version does not say this
      * @param keepsUp whether none of the sender's state machines lags; false if an earlier version does not say it. They share one thread,
      *     so one answer serves for all groups
+     * @param isLazy whether the sender is lazy in all its groups; false if an earlier version does not say it
      */
     record Introduction(Report report, List<HostPort> addresses, int version, Groups full,
-            Conduct conduct, boolean keepsUp) implements HostNote {
+            Conduct conduct, boolean keepsUp, boolean isLazy) implements HostNote {
         public Introduction {
             addresses = List.copyOf(addresses);
         }
@@ -59,6 +60,7 @@ public sealed interface HostNote {
             put(target.putInt(version), full);
             conduct.put(target);
             Fields.put(target, keepsUp);
+            Fields.put(target, isLazy);
             return Bytes.copyOf(target.flip());
         }
 
@@ -75,6 +77,7 @@ public sealed interface HostNote {
                     addresses, source.getInt(),
                     source.hasRemaining() ? groups(source) : Groups.NONE,
                     source.hasRemaining() ? Conduct.read(source) : Conduct.UNKNOWN,
+                    source.hasRemaining() && Fields.flag(source),
                     source.hasRemaining() && Fields.flag(source));
         }
     }

@@ -66,8 +66,8 @@ public final class Introductions {
     private final Map<Long, Integer> strangers = new TreeMap<>();
     /** By peer, the last report that the node loop has sent it. */
     private final Map<Long, Report> reported = new TreeMap<>();
-    /** Whether the peers are about to hear that the disk is full for some groups, or has room again. */
-    private boolean tellsOfRoom;
+    /** Whether the peers are about to hear news: see {@link #tellNews}. */
+    private boolean tellsNews;
     private int ticks;
 
     /** @param version of this program */
@@ -141,8 +141,10 @@ public final class Introductions {
     private void introduce(long peer, Report report) {
         boolean keepsUp = groups.values().stream()
                 .noneMatch(group -> group.parts().standing().lags());
+        boolean isLazy = !groups.isEmpty()
+                && groups.values().stream().allMatch(group -> group.parts().laziness().isLazy());
         host.network().sendNote(peer, new HostNote.Introduction(report, addresses(), version,
-                Groups.of(full()), conduct(peer), keepsUp).encode());
+                Groups.of(full()), conduct(peer), keepsUp, isLazy).encode());
     }
 
     private Conduct conduct(long peer) {
@@ -189,14 +191,14 @@ public final class Introductions {
     }
 
     /**
-     * The disk is full for a group, or has room again. The peers hear of that at once: they would use up what room is left. If it is so
-     * for several groups in a row, they hear of it once.
+     * Tells the peers at once of a change that they must not miss for a second: the disk is full for a group or has room again, or this
+     * member has become lazy or has stopped being lazy. If several groups call this in a row, the peers hear it once.
      */
-    public void roomChanged() {
-        if (!tellsOfRoom) {
-            tellsOfRoom = true;
+    public void tellNews() {
+        if (!tellsNews) {
+            tellsNews = true;
             host.nodeLoop().execute(() -> {
-                tellsOfRoom = false;
+                tellsNews = false;
                 peers().forEach(this::introduce);
             });
         }
@@ -323,6 +325,12 @@ public final class Introductions {
         Heard last = heard.get(peer);
         return last != null && last.note().keepsUp()
                 && host.loops().clock().nanos() - last.nanos() <= JUST_NOW_NANOS;
+    }
+
+    /** Whether {@code peer} has said that it is lazy in all its groups. */
+    public boolean isLazy(long peer) {
+        Heard last = heard.get(peer);
+        return last != null && last.note().isLazy();
     }
 
     /**

@@ -29,13 +29,15 @@ import java.util.function.Consumer;
  * @param peers the members' addresses
  * @param standing this member's leader, role and membership in the group
  * @param timeline the steps of the latest requests
+ * @param laziness whether this member may learn of commits late
  * @param nodeLoop the host's node loop; drops tasks after the group has stopped
  * @param applyLoop the host's apply loop; drops tasks after the group has stopped
  * @param failed stops the group for good; any thread
  */
 public record GroupParts(GroupConfig config, HostParts host, GroupStorage storage,
         Snapshots snapshots,
-        GroupPeers peers, Standing standing, Timeline timeline, Executor nodeLoop,
+        GroupPeers peers, Standing standing, Timeline timeline, Laziness laziness,
+        Executor nodeLoop,
         Executor applyLoop,
         Consumer<Throwable> failed) {
 

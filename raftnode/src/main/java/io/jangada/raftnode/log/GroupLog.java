@@ -41,6 +41,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private final Node node;
     private final EntryApplier<?> applier;
     private final FullDisks fullDisks;
+    private final Consumer<Message> responses;
     private final Compaction compaction;
     private final ArrayDeque<StorageAppend> durable = new ArrayDeque<>();
     private boolean restoring;
@@ -53,7 +54,10 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     /** Written by the node loop, read by any thread. */
     private volatile long firstIndex;
 
-    public GroupLog(GroupParts parts, Node node, EntryApplier<?> applier, FullDisks fullDisks) {
+    /** @param responses sends the messages that have waited for the disk */
+    public GroupLog(GroupParts parts, Node node, EntryApplier<?> applier, FullDisks fullDisks,
+            Consumer<Message> responses) {
+        this.responses = responses;
         this.parts = parts;
         this.node = node;
         this.applier = applier;
@@ -208,7 +212,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             if (response.to() == parts.memberId()) {
                 node.step(new LocalEvent.Released(response));
             } else {
-                parts.send(response);
+                responses.accept(response);
             }
         }
         append.done().ifPresent(node::step);

@@ -34,7 +34,6 @@ public final class Inbox {
     private final GroupParts parts;
     private final Node node;
     private final VotingGroup votingGroup;
-    private final Outbox outbox;
     private final Forwarded forwarded;
     private final LostProposals lost;
     private final EntryApplier<?> applier;
@@ -45,13 +44,12 @@ public final class Inbox {
      *
      * @param stopped whether the group has stopped
      */
-    public Inbox(GroupParts parts, Node node, VotingGroup votingGroup, Outbox outbox,
-            Forwarded forwarded, LostProposals lost,
+    public Inbox(GroupParts parts, Node node, VotingGroup votingGroup, Forwarded forwarded,
+            LostProposals lost,
             EntryApplier<?> applier, BooleanSupplier stopped) {
         this.parts = parts;
         this.node = node;
         this.votingGroup = votingGroup;
-        this.outbox = outbox;
         this.forwarded = forwarded;
         this.lost = lost;
         this.applier = applier;
@@ -61,7 +59,6 @@ public final class Inbox {
     /** Takes a message from a peer. Returns false if it is dropped. */
     public boolean receive(Message message) {
         parts.timeline().received(message);
-        outbox.received(message);
         if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
                 && parts.host().writer().waitingBytes() > WAITING_BYTES_MAX) {
             // A leader's window limits only its own group. The leader sends the entries again.

@@ -29,13 +29,13 @@ class HostNoteTest {
                     Map.of(1L, new EntryId(2, 3), 4L, new EntryId(5, 6)),
                     Map.of(4L, new Report.Loss(8, true))),
             List.of(new HostPort("::1", 2380), new HostPort("peer.example", 1)), 3,
-            new Groups(Set.of(4L), false), Conduct.UNKNOWN, true);
+            new Groups(Set.of(4L), false), Conduct.UNKNOWN, true, true);
     /** What one that is not full says of that; ebb6afad ends before it. */
     private static final int FULL_BYTES = 5;
     /** What one says of its conduct that has nothing to say. */
     private static final int CONDUCT_BYTES = 16;
-    /** Whether it keeps up; 33288d1e ends before it. */
-    private static final int KEEPS_UP_BYTES = 1;
+    /** Whether it keeps up, and whether it is lazy; 33288d1e ends before them. */
+    private static final int FLAGS_BYTES = 2;
     private static final HostNote ANSWER = new HostNote.Reply(new Answer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L)))));
@@ -61,7 +61,7 @@ class HostNoteTest {
                         + "00010000000000000004000000000000000801000000334a4d4101000000010000000000"
                         + "00000100000002000000033a3a310000094c0000000c706565722e6578616d706c650000"
                         + "000100000000000000020000000000000001000000030000000001000000000000000400"
-                        + "000000000000000000000000000000" + "01");
+                        + "000000000000000000000000000000" + "0101");
         assertThat(HexFormat.of().formatHex(ANSWER.encode().toByteArray())).isEqualTo(
                 "020000000000000003000000000000000901000000010000000000000001000000000000"
                         + "000700000000000000080000000100000000000000010100000001000000000000000200"
@@ -81,12 +81,12 @@ class HostNoteTest {
     }
 
     @Test
-    void anEarlierVersionHasSaidNothingOfItsDiskAndDoesNotCountAsKeepingUp() {
+    void anEarlierVersionHasSaidNothingOfItsDiskAndCountsNeitherAsKeepingUpNorAsLazy() {
         HostNote note = new HostNote.Introduction(
                 report(Groups.NONE, Map.of(1L, new EntryId(2, 3)), Map.of()), List.of(), 1,
-                Groups.NONE, Conduct.UNKNOWN, false);
+                Groups.NONE, Conduct.UNKNOWN, false, false);
         Bytes now = note.encode();
-        int size = now.size() - KEEPS_UP_BYTES;
+        int size = now.size() - FLAGS_BYTES;
         assertThat(HostNote.decode(now.slice(0, size))).contains(note);
         assertThat(HostNote.decode(now.slice(0, size - CONDUCT_BYTES - FULL_BYTES)))
                 .contains(note);
@@ -102,7 +102,8 @@ class HostNoteTest {
         }
         Groups all = Groups.of(ids.keySet());
         HostNote note = new HostNote.Introduction(report(all, ids, losses),
-                List.of(new HostPort("h".repeat(255), 65_535)), 1, all, Conduct.UNKNOWN, true);
+                List.of(new HostPort("h".repeat(255), 65_535)), 1, all, Conduct.UNKNOWN, true,
+                true);
         assertThat(note.encode().size()).isLessThanOrEqualTo(Network.NOTE_BYTES_MAX);
         assertThat(HostNote.decode(note.encode())).contains(note);
     }
@@ -135,14 +136,14 @@ class HostNoteTest {
         SplittableRandom random = new SplittableRandom(7);
         for (HostNote note : new HostNote[]{INTRODUCTION, ANSWER}) {
             byte[] sound = note.encode().toByteArray();
-            int afterConduct = sound.length - KEEPS_UP_BYTES;
+            int afterConduct = sound.length - FLAGS_BYTES;
             int beforeConduct = afterConduct - CONDUCT_BYTES;
             int earlier = beforeConduct - FULL_BYTES - Long.BYTES;
             for (int size = 0; size < sound.length; size++) {
                 assertThat(HostNote.decode(Bytes.copyOf(sound).slice(0, size)).isPresent())
                         .isEqualTo(note.equals(INTRODUCTION)
                                 && (size == earlier || size == beforeConduct
-                                        || size == afterConduct));
+                                        || size >= afterConduct));
             }
             for (int i = 0; i < 20_000; i++) {
                 byte[] mutated = sound.clone();

@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.jangada.server.auth.Rules.Holds;
 import io.jangada.server.auth.Rules.Rule;
+import io.jangada.server.calls.internal.EventQueue;
 import io.jangada.server.error.EtcdError;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.auth;
+package io.jangada.server.calls.internal;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -9,14 +9,14 @@ import java.util.Queue;
  * events is limited by the requests that the call accepts from its transport. Thread-safe: one thread at a time runs events, and never
  * holds the lock meanwhile.
  */
-final class EventQueue {
+public final class EventQueue {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean busy;
     /** The number of waits that have begun. */
     private long holds;
 
     /** Runs {@code event} now, or after the current wait. */
-    void run(Runnable event) {
+    public void run(Runnable event) {
         synchronized (this) {
             if (busy) {
                 waiting.add(event);
@@ -27,7 +27,7 @@ final class EventQueue {
     }
 
     /** Marks the event that runs now as waiting. */
-    synchronized void hold() {
+    public synchronized void hold() {
         busy = true;
         holds++;
     }
@@ -37,7 +37,7 @@ final class EventQueue {
     }
 
     /** Ends the wait: runs {@code rest} of the waiting event, and then the later events. */
-    void release(Runnable rest) {
+    public void release(Runnable rest) {
         Runnable next = rest;
         long before = holds();
         while (next != null) {

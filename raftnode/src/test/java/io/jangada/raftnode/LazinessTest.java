@@ -1,0 +1,141 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.internal.LazyGroup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What lazy members save, and what they still do at once. The time is virtual, and messages take none. */
+class LazinessTest {
+    private static final Duration PAUSE = Duration.ofMillis(1);
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    private final Map<Long, LazyGroup> groups = new TreeMap<>();
+    private final List<Message> sent = new ArrayList<>();
+    private Cluster cluster;
+    private long leader;
+    private long follower;
+    private long other;
+
+    /** Each test begins just after a tick. */
+    @BeforeEach
+    void makeAllLazy() throws IOException {
+        cluster = Cluster.of(3);
+        leader = cluster.awaitLeader();
+        follower = leader % 3 + 1;
+        other = follower % 3 + 1;
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        for (long id = 1; id <= 3; id++) {
+            LazyGroup group = LazyGroup.of(cluster.node(id)::addObserver,
+                    command -> !command.equals(Journal.line("urgent")));
+            group.lazy(true);
+            groups.put(id, group);
+        }
+        cluster.overhears = sent::add;
+        cluster.await(() -> sent.stream().anyMatch(Message.Heartbeat.class::isInstance), "a tick");
+        cluster.loops.runFor(PAUSE);
+        sent.clear();
+    }
+
+    private int applied(long member) {
+        return cluster.journal(member).lines().size();
+    }
+
+    private void propose(long member, String line, int count) {
+        for (int i = 0; i < count; i++) {
+            long begun = cluster.loops.clock().nanos();
+            assertThat(cluster.propose(member, line)).isInstanceOf(ProposalResult.Applied.class);
+            assertThat(cluster.loops.clock().nanos()).as("the proposer never waits")
+                    .isEqualTo(begun);
+            cluster.loops.runFor(PAUSE);
+        }
+    }
+
+    @Test
+    void aProposalTakesOneAppendAndOneAcknowledgementForEachFollower() {
+        propose(leader, "line", 10);
+        assertThat(sent).hasSize(10 * 4);
+        assertThat(applied(follower)).isZero();
+    }
+
+    @Test
+    void allIsAppliedAfterTwoTicks() {
+        propose(leader, "line", 10);
+        cluster.loops.runFor(TICK.multipliedBy(2));
+        assertThat(applied(follower)).isEqualTo(10);
+    }
+
+    @Test
+    void atMostSixteenEntriesWait() {
+        int batches = cluster.journal(follower).batches();
+        propose(leader, "line", 17);
+        assertThat(applied(follower)).isZero();
+        propose(leader, "line", 1); // Its append tells of the 17th commit.
+        assertThat(applied(follower)).isEqualTo(17);
+        assertThat(cluster.journal(follower).batches()).isEqualTo(batches + 1);
+    }
+
+    @Test
+    void atMostSixtyFourKibibytesWait() {
+        propose(leader, "x".repeat(15_000), 5);
+        assertThat(applied(follower)).isZero();
+        propose(leader, "line", 1);
+        assertThat(applied(follower)).isEqualTo(5);
+    }
+
+    @Test
+    void onlyTheProposerAppliesAtOnce() {
+        propose(follower, "line", 3);
+        assertThat(List.of(applied(follower), applied(leader), applied(other)))
+                .containsExactly(3, 0, 0);
+    }
+
+    @Test
+    void aCommandThatMayNotWaitIsAppliedEverywhereAtOnce() {
+        propose(follower, "line", 3);
+        propose(follower, "urgent", 1);
+        assertThat(List.of(applied(leader), applied(other))).containsOnly(4);
+    }
+
+    @Test
+    void aReadDoesNotWaitForATick() {
+        propose(follower, "line", 3);
+        long begun = cluster.loops.clock().nanos();
+        for (long member : List.of(leader, other)) {
+            assertThat(cluster.result(cluster.node(member).readIndex()))
+                    .isInstanceOf(ReadResult.Ready.class);
+            assertThat(applied(member)).isEqualTo(3);
+        }
+        assertThat(cluster.loops.clock().nanos()).isEqualTo(begun);
+    }
+
+    @Test
+    void aChangeOfMembershipIsInForceEverywhereAtOnce() {
+        long begun = cluster.loops.clock().nanos();
+        assertThat(cluster.result(cluster.node(leader).membership().remove(follower)))
+                .isInstanceOf(ChangeResult.Done.class);
+        cluster.loops.runFor(Duration.ofNanos(1));
+        assertThat(cluster.node(other).status().confState().voters()).doesNotContain(follower);
+        assertThat(cluster.loops.clock().nanos()).isEqualTo(begun + 1);
+    }
+
+    @Test
+    void aMemberThatStopsBeingLazyAppliesEachEntryAtOnce() {
+        propose(leader, "line", 3);
+        requireNonNull(groups.get(follower)).lazy(false);
+        cluster.loops.runFor(PAUSE);
+        assertThat(applied(follower)).isEqualTo(2);
+        propose(leader, "line", 1);
+        assertThat(List.of(applied(follower), applied(other))).containsExactly(4, 0);
+    }
+}

@@ -1,0 +1,5 @@
+/** Holds calls of clients back until the member can answer them. No API. */
+@NullMarked
+package io.jangada.server.calls.internal;
+
+import org.jspecify.annotations.NullMarked;

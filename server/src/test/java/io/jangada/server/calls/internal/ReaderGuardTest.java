@@ -1,0 +1,88 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.calls.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.PutResponse;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Calls through gRPC in this thread, at a member that has not caught up. */
+class ReaderGuardTest {
+    private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+    private final AtomicInteger readers = new AtomicInteger();
+    private final Server server;
+    private final ManagedChannel channel;
+
+    private static final class Kv extends KVGrpc.KVImplBase {
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> out) {
+            out.onNext(PutResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+            if (request.getCountOnly()) {
+                throw new IllegalStateException("a fault of the service");
+            }
+            out.onNext(RangeResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+    }
+
+    ReaderGuardTest() throws IOException {
+        String name = InProcessServerBuilder.generateName();
+        server = InProcessServerBuilder.forName(name).directExecutor().addService(new Kv())
+                .intercept(new ReaderGuard(() -> {
+                    readers.incrementAndGet();
+                    return caughtUp;
+                })).build().start();
+        channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        server.shutdownNow();
+    }
+
+    @Test
+    void aPutNeitherWaitsNorCountsAsAReader() {
+        assertThat(KVGrpc.newFutureStub(channel).put(PutRequest.getDefaultInstance())).isDone();
+        assertThat(readers).hasValue(0);
+    }
+
+    @Test
+    void aRangeWaitsUntilTheMemberHasCaughtUp() throws Exception {
+        Future<RangeResponse> answer = KVGrpc.newFutureStub(channel)
+                .range(RangeRequest.getDefaultInstance());
+        assertThat(answer).isNotDone();
+        caughtUp.complete(true);
+        assertThat(answer).isDone();
+        assertThat(answer.get()).isEqualTo(RangeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void aCallEndsIfItsServiceThrowsAfterTheWait() {
+        Future<RangeResponse> answer = KVGrpc.newFutureStub(channel)
+                .range(RangeRequest.newBuilder().setCountOnly(true).build());
+        caughtUp.complete(true);
+        assertThat(answer).isDone();
+        assertThatThrownBy(answer::get).hasMessageContaining("UNKNOWN");
+    }
+}
