@@ -81,6 +81,11 @@
     </dependency>
     <!-- Measured beside ours, too: each with the store that it asks for, and the rest in our versions. -->
     <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>1.49.3</version>
+    </dependency>
+    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
       <version>${ratis.version}</version>

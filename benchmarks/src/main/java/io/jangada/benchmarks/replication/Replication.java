@@ -23,10 +23,11 @@ import picocli.CommandLine.Spec;
  * other. The table has the medians of the rounds. Main thread.
  */
 @Command(name = "benchmarks/replication", mixinStandardHelpOptions = true, sortOptions = false, description = {
-    "The library beside Apache Ratis and SOFAJRaft: three members in one JVM, loopback TCP, logs on disk",
-    "that are forced, a state machine that counts, a closed loop of proposals to the leader.", ""})
+    "The library beside Aeron Cluster, SOFAJRaft and Apache Ratis: three members in one JVM, loopback,",
+    "logs on disk that are forced, a state machine that counts, a closed loop of proposals to the leader.",
+    ""})
 public final class Replication implements Callable<Integer> {
-    @Option(names = "--systems", split = ",", defaultValue = "JANGADA,JRAFT,RATIS", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--systems", split = ",", defaultValue = "JANGADA,AERON,JRAFT,RATIS", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private List<ReplicationSystem> systems = new ArrayList<>();
 
     @Option(names = "--payload-bytes", split = ",", defaultValue = "16,256,4096", description = "Sizes of a proposal (default: ${DEFAULT-VALUE}).")
@@ -113,6 +114,7 @@ public final class Replication implements Callable<Integer> {
         List<String> words = new ArrayList<>();
         words.add(String.join(File.separator, System.getProperty("java.home"), "bin", "java"));
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        words.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // Aeron's buffers need it.
         words.addAll(List.of("-cp", System.getProperty("java.class.path"),
                 SystemRun.class.getName(), system.name(), home.toString(),
                 Integer.toString(settleSeconds), Integer.toString(warmUpSeconds),

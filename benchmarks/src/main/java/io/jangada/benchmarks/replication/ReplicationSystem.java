@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /** The systems that are measured. */
 enum ReplicationSystem {
-    JANGADA, JRAFT, RATIS;
+    JANGADA, AERON, JRAFT, RATIS;
 
     /**
      * Starts three members with their files below {@code directory}, which must be empty or
@@ -23,6 +23,7 @@ enum ReplicationSystem {
         }
         return switch (this) {
             case JANGADA -> JangadaGroup.open(directory, payload);
+            case AERON -> AeronGroup.open(directory, payload);
             case JRAFT -> JraftGroup.open(directory, payload);
             case RATIS -> RatisGroup.open(directory, payload);
         };
