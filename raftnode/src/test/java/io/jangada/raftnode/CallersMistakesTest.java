@@ -56,6 +56,19 @@ class CallersMistakesTest {
     }
 
     @Test
+    void wrappedArrayThatChangesAfterItsProposalDoesNoHarm() throws IOException {
+        Cluster cluster = Cluster.of(3);
+        long leader = cluster.awaitLeader();
+        byte[] array = {'a'};
+
+        var proposed = cluster.node(leader).propose(Bytes.wrap(array));
+        array[0] = 'b';
+
+        assertThat(cluster.result(proposed)).isInstanceOf(ProposalResult.Applied.class);
+        assertThat(cluster.journal(leader).lines()).containsExactly("a");
+    }
+
+    @Test
     void aClosedHostStartsNoGroupWhoseFuturesWouldNeverEnd() throws Exception {
         start(1);
         host.close();

@@ -4,7 +4,9 @@ package io.jangada.raftnode.entries;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.NewerVersionException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
@@ -19,14 +21,19 @@ import java.util.Optional;
 public record Envelope(long proposer, long sequence, Bytes body) {
 
     private static final byte FORMAT = 1;
-    public static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+    private static final int PROPOSER_AT = 1;
+    private static final int SEQUENCE_AT = PROPOSER_AT + Long.BYTES;
+    public static final int HEADER_BYTES = SEQUENCE_AT + Long.BYTES;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
+            ByteOrder.BIG_ENDIAN);
 
-    /** Encodes an envelope. */
+    /** Encodes an envelope. It shares the bytes of {@code body} only if nobody can change them. */
     public static Bytes seal(long proposer, long sequence, Bytes body) {
-        byte[] sealed = new byte[HEADER_BYTES + body.size()];
-        ByteBuffer.wrap(sealed).put(FORMAT).putLong(proposer).putLong(sequence);
-        body.copyTo(sealed, HEADER_BYTES);
-        return Bytes.wrap(sealed);
+        byte[] header = new byte[HEADER_BYTES];
+        header[0] = FORMAT;
+        LONGS.set(header, PROPOSER_AT, proposer);
+        LONGS.set(header, SEQUENCE_AT, sequence);
+        return Bytes.wrap(header).concat(body);
     }
 
     /** Decodes an envelope; empty unless {@link #isSealed}. */
@@ -54,12 +61,12 @@ public record Envelope(long proposer, long sequence, Bytes body) {
 
     /** The proposer's ID in {@code sealed}, for which {@link #isSealed} holds. */
     public static long proposer(Bytes sealed) {
-        return sealed.longAt(1);
+        return sealed.longAt(PROPOSER_AT);
     }
 
     /** The sequence number in {@code sealed}, for which {@link #isSealed} holds. */
     public static long sequence(Bytes sealed) {
-        return sealed.longAt(1 + Long.BYTES);
+        return sealed.longAt(SEQUENCE_AT);
     }
 
     /** The body in {@code sealed}, for which {@link #isSealed} holds; shares its bytes. */
