@@ -15,6 +15,9 @@ module io.jangada.raft {
     exports io.jangada.raft.storage;
     exports io.jangada.raft.tracker;
 
+    // The lists in which entries travel.
+    exports io.jangada.raft.model.internal to io.jangada.raftnode;
+
     // How a change of membership looks in an entry: for the loop that applies entries.
     exports io.jangada.raft.confchange to io.jangada.raftnode;
 }

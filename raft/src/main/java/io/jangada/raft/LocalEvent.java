@@ -4,6 +4,7 @@ package io.jangada.raft;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raft.model.internal.FrozenList;
 import java.util.List;
 
 /**
@@ -39,7 +40,7 @@ public sealed interface LocalEvent {
      */
     record StorageApplied(List<Entry> entries) implements LocalEvent {
         public StorageApplied {
-            entries = List.copyOf(entries);
+            entries = FrozenList.copyOf(entries);
         }
     }
 

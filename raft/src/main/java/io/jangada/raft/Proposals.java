@@ -94,7 +94,9 @@ final class Proposals {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             index++;
-            placed.add(new Entry(raft.term(), index, entry.type(), entry.data()));
+            boolean isPlaced = entry.term() == raft.term() && entry.index() == index;
+            placed.add(
+                    isPlaced ? entry : new Entry(raft.term(), index, entry.type(), entry.data()));
         }
         raft.log().append(placed);
         raft.outbox().sendAfterAppend(

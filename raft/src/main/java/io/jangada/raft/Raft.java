@@ -485,11 +485,6 @@ final class Raft {
         return new HardState(term, vote, log.committed());
     }
 
-    BasicStatus basicStatus() {
-        return new BasicStatus(id(), hardState(), new SoftState(leader, roleName()), log.applied(),
-                log.last(), transferTarget());
-    }
-
     /**
      * The last entry of the log if the log has unstable entries, otherwise {@link EntryId#ZERO}.
      */

@@ -14,6 +14,7 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.model.internal.FrozenList;
 import io.jangada.raft.tracker.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,11 +106,17 @@ public final class RawNode {
         if (data.isEmpty()) {
             throw new IllegalArgumentException("proposals are 0, must be at least 1");
         }
-        Entry[] entries = new Entry[data.size()];
-        for (int i = 0; i < entries.length; i++) {
-            entries[i] = Entry.proposed(EntryType.NORMAL, data.get(i));
+        return raft.propose(proposal(entries(data)));
+    }
+
+    /** A leader gives the entries their places at once, so that it need not make each of them twice. */
+    private List<Entry> entries(List<Bytes> data) {
+        if (raft.roleName() != RoleName.LEADER) {
+            return FrozenList.of(data.size(), i -> Entry.proposed(EntryType.NORMAL, data.get(i)));
         }
-        return raft.propose(proposal(List.of(entries)));
+        long first = raft.log().lastIndex() + 1;
+        return FrozenList.of(data.size(),
+                i -> new Entry(raft.term(), first + i, EntryType.NORMAL, data.get(i)));
     }
 
     /**
@@ -442,7 +449,10 @@ public final class RawNode {
 
     /** The member's state in a few numbers. */
     public BasicStatus basicStatus() {
-        return raft.basicStatus();
+        // A node asks after each step, so this reuses the parts that are as in the last Ready.
+        return new BasicStatus(raft.id(), hardChanged() ? raft.hardState() : previousHard,
+                softChanged() ? softState() : previousSoft, raft.log().applied(), raft.log().last(),
+                raft.transferTarget());
     }
 
     /** The complete state, with a copy of all progress. */
@@ -453,7 +463,7 @@ public final class RawNode {
                 raft.tracker().progress(id).ifPresent(known -> progress.put(id, known.copy()));
             }
         }
-        return new Status(raft.basicStatus(), raft.tracker().config(), progress);
+        return new Status(basicStatus(), raft.tracker().config(), progress);
     }
 
     /** The core itself, for tests in this package. */

@@ -5,6 +5,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.model.internal.FrozenList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public final class StorageAppend {
             List<Message> responses,
             LocalEvent.@Nullable StorageAppended done) {
         this.hardState = hardState;
-        this.entries = List.copyOf(entries);
+        this.entries = FrozenList.copyOf(entries);
         this.snapshot = snapshot;
         this.responses = List.copyOf(responses);
         this.done = done;

@@ -2,6 +2,7 @@
 package io.jangada.raft;
 
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.internal.FrozenList;
 import java.util.List;
 
 /**
@@ -12,7 +13,7 @@ import java.util.List;
  */
 public record StorageApply(List<Entry> entries) {
     public StorageApply {
-        entries = List.copyOf(entries);
+        entries = FrozenList.copyOf(entries);
     }
 
     /** The event to step once the entries are applied. */

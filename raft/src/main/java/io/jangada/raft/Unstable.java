@@ -4,6 +4,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Invariant;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.model.internal.FrozenList;
 import io.jangada.raft.storage.EntrySlices;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,7 @@ final class Unstable {
 
     /** The entries that have not been issued to storage. */
     List<Entry> nextEntries() {
-        return List.copyOf(entries.subList((int) (offsetInProgress - offset), entries.size()));
+        return FrozenList.copyOf(entries, (int) (offsetInProgress - offset), entries.size());
     }
 
     boolean hasNextEntries() {

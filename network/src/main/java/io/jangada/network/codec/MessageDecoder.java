@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class MessageDecoder {
     /** IDs from here on, as unsigned numbers, stand for a member's own threads. */
     private static final long LOCAL_THREADS = -2;
+    private static final int EXPECTED_ENTRIES_MAX = 4_096;
 
     private long type;
     private long to;
@@ -32,7 +33,7 @@ final class MessageDecoder {
     private long rejectHint;
     private Bytes context = Bytes.EMPTY;
     private @Nullable Snapshot snapshot;
-    private final List<Entry> entries = new ArrayList<>();
+    private final ArrayList<Entry> entries = new ArrayList<>(0);
 
     Message message(ProtoReader in) throws MalformedMessageException {
         for (int field = in.nextField("message"); field != 0; field = in.nextField("message")) {
@@ -43,7 +44,7 @@ final class MessageDecoder {
                 case Wire.TERM -> term = in.number("term");
                 case Wire.LOG_TERM -> logTerm = in.number("logTerm");
                 case Wire.INDEX -> index = in.number("index");
-                case Wire.ENTRIES -> entries.add(entry(in));
+                case Wire.ENTRIES -> addEntry(in);
                 case Wire.COMMIT -> commit = in.number("commit");
                 case Wire.COMMIT_TERM -> commitTerm = in.number("commitTerm");
                 case Wire.SNAPSHOT -> snapshot = snapshot(in);
@@ -58,6 +59,16 @@ final class MessageDecoder {
         requireMember("from", from);
         requireMember("to", to);
         return build();
+    }
+
+    /** The first entry tells about how many will follow, so that the list seldom has to grow. */
+    private void addEntry(ProtoReader in) throws MalformedMessageException {
+        Entry entry = entry(in);
+        if (entries.isEmpty()) {
+            entries.ensureCapacity(1 + Math.min(EXPECTED_ENTRIES_MAX,
+                    in.remainingBytes() / entry.encodedBytes()));
+        }
+        entries.add(entry);
     }
 
     private Message build() throws MalformedMessageException {

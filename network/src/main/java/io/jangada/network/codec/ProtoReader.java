@@ -86,6 +86,11 @@ final class ProtoReader {
         return wireType == Wire.LENGTH_DELIMITED;
     }
 
+    /** The number of unread bytes, up to the end of the message that was last entered. */
+    int remainingBytes() {
+        return source.remaining();
+    }
+
     /** Whether there are more packed numbers. */
     boolean hasMore() {
         return source.hasRemaining();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.model;
 
+import io.jangada.raft.model.internal.FrozenList;
 import java.util.List;
 
 /**
@@ -37,7 +38,7 @@ public sealed interface Message {
      */
     record Propose(long from, long to, List<Entry> entries) implements Message {
         public Propose {
-            entries = List.copyOf(entries);
+            entries = FrozenList.copyOf(entries);
         }
 
         @Override
@@ -58,7 +59,7 @@ public sealed interface Message {
             implements
                 Message {
         public AppendRequest {
-            entries = List.copyOf(entries);
+            entries = FrozenList.copyOf(entries);
         }
     }
 

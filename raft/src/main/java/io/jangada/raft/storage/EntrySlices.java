@@ -2,6 +2,7 @@
 package io.jangada.raft.storage;
 
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.internal.FrozenList;
 import java.util.List;
 
 /** Cuts lists of entries to a limit in bytes. Pure functions. */
@@ -14,11 +15,7 @@ public final class EntrySlices {
      * one.
      */
     public static List<Entry> slice(List<Entry> entries, int from, int to, long bytesMax) {
-        int end = cut(entries, from, to, bytesMax);
-        // A single entry is the most frequent case, and needs no array.
-        return end == from + 1
-                ? List.of(entries.get(from))
-                : List.copyOf(entries.subList(from, end));
+        return FrozenList.copyOf(entries, from, cut(entries, from, to, bytesMax));
     }
 
     private static int cut(List<Entry> entries, int from, int to, long bytesMax) {

@@ -182,6 +182,9 @@ public final class MemoryStorage implements Storage {
     }
 
     private void remove(int from, int to) {
+        if (from == to) {
+            return;
+        }
         List<Entry> removed = entries.subList(from, to);
         for (int i = 0; i < removed.size(); i++) {
             entryBytes -= bytes(removed.get(i));

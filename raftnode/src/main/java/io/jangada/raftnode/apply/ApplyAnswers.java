@@ -9,7 +9,6 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.entries.ConfChangeEntries;
@@ -45,10 +44,11 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     private static final long ENTRY_BYTES = 16;
 
     @Override
-    public void applied(Bytes sealed, Command command, R result) {
+    public void applied(Entry entry, R result) {
+        Bytes sealed = entry.data();
         if (Envelope.proposer(sealed) == parts.memberId()) {
             proposals.end(Envelope.sequence(sealed),
-                    new ProposalResult.Applied<>(command.id(), result));
+                    new ProposalResult.Applied<>(entry.id(), result));
         }
     }
 

@@ -47,8 +47,8 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Receives the results. Called by the apply loop. */
     interface Listener<R> {
-        /** The state machine has applied the command in {@code sealed}, an {@link Envelope}. */
-        void applied(Bytes sealed, Command command, R result);
+        /** The state machine has applied the command of {@code entry}, which holds an {@link Envelope}. */
+        void applied(Entry entry, R result);
 
         /**
          * {@code change} is committed. The listener gives it to the core, and then calls
@@ -93,8 +93,8 @@ public final class EntryApplier<R> implements AppliedIndex {
     /** Guarded by its own lock. */
     private final PriorityQueue<Wait> waits = new PriorityQueue<>(
             Comparator.comparingLong(Wait::index));
-    private final List<Command> commands = new ArrayList<>();
-    private final List<Bytes> envelopes = new ArrayList<>();
+    /** The entries of the next batch. */
+    private final List<Entry> commands = new ArrayList<>();
     private final List<StorageApply> done = new ArrayList<>();
     /** Written by the apply loop when the state machine throws an exception; read by any thread. */
     private volatile List<Command> failed = List.of();
@@ -248,14 +248,13 @@ public final class EntryApplier<R> implements AppliedIndex {
             listener.skipped(entry.id());
             return;
         }
-        Bytes body = Envelope.body(sealed);
+        int bodyBytes = sealed.size() - Envelope.HEADER_BYTES;
         if (!commands.isEmpty() && (commands.size() >= limits.applyBatchCountMax()
-                || commandBytes + body.size() > limits.applyBatchBytesMax())) {
+                || commandBytes + bodyBytes > limits.applyBatchBytesMax())) {
             flush();
         }
-        commands.add(new Command(entry.term(), entry.index(), body));
-        envelopes.add(sealed);
-        commandBytes += body.size();
+        commands.add(entry);
+        commandBytes += bodyBytes;
     }
 
     private void putIntoForce(Entry entry) {
@@ -279,7 +278,6 @@ public final class EntryApplier<R> implements AppliedIndex {
             begin += applyFrom(begin);
         }
         commands.clear();
-        envelopes.clear();
         commandBytes = 0;
         applied = Math.max(applied, reached);
         skipped.appliedTo(applied);
@@ -298,17 +296,17 @@ public final class EntryApplier<R> implements AppliedIndex {
      * Returns how many of them the state machine has applied.
      */
     private int applyFrom(int begin) {
-        List<Command> batch = List.copyOf(commands.subList(begin, commands.size()));
-        timeline.applying(batch.getLast().index());
+        List<Command> batch = new CommandBatch(commands, begin);
+        timeline.applying(commands.getLast().index());
         List<R> results = apply(batch);
         int count = results.size();
         Invariant.check(count > 0 && count <= batch.size(), "the state machine must return one "
                 + "result for each applied command",
                 count, batch.size());
-        applied = batch.get(count - 1).index();
+        applied = commands.get(begin + count - 1).index();
         timeline.applied(applied);
         for (int i = 0; i < count; i++) {
-            listener.applied(envelopes.get(begin + i), batch.get(i), results.get(i));
+            listener.applied(commands.get(begin + i), results.get(i));
         }
         return count;
     }

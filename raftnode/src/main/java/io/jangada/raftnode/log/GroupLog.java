@@ -208,7 +208,8 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             parts.storage().setHardState(append.hardState());
         }
         parts.storage().append(append.entries());
-        for (Message response : append.responses()) {
+        for (int i = 0; i < append.responses().size(); i++) {
+            Message response = append.responses().get(i);
             if (response.to() == parts.memberId()) {
                 node.step(new LocalEvent.Released(response));
             } else {
