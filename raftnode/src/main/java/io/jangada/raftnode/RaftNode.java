@@ -178,8 +178,7 @@ public final class RaftNode<R> {
         StateMachine<R> guarded = new GuardedMachine<>(machine);
         applier = new EntryApplier<>(guarded, parts.applyLoop(), config.limits(), applied.index(),
                 skipped,
-                new ApplyAnswers<>(parts, votingGroup, node, proposer.commands(),
-                        proposer.changes(), lost),
+                new ApplyAnswers<>(parts, votingGroup, node, proposer, lost),
                 parts.timeline());
         applies = new LazyApplies(parts.laziness(), host.memberId(), applier);
         inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, stopped::get);

@@ -88,6 +88,12 @@ final class Mailbox {
     }
 
     synchronized Put put(Proposal proposal) {
+        Put put = putQuietly(proposal);
+        return put == Put.QUEUED ? wake() : put;
+    }
+
+    /** Like {@link #put(Proposal)}, but never asks for the loop: see {@link #flush}. */
+    synchronized Put putQuietly(Proposal proposal) {
         if (stopped) {
             return Put.STOPPED;
         }
@@ -102,7 +108,12 @@ final class Mailbox {
         proposalsEver++;
         proposalBytes += proposal.bytes();
         proposals.add(proposal);
-        return wake();
+        return Put.QUEUED;
+    }
+
+    /** Asks for the loop, if proposals wait for it. */
+    synchronized Put flush() {
+        return stopped || proposals.isEmpty() ? Put.QUEUED : wake();
     }
 
     synchronized Put putTick() {

@@ -151,7 +151,25 @@ public final class Node {
 
     /** Proposes {@code proposal}. While there is no leader, it waits, within the limits. */
     public void propose(Proposal proposal) {
-        switch (mailbox.put(proposal)) {
+        follow(mailbox.put(proposal), proposal);
+    }
+
+    /**
+     * Like {@link #propose(Proposal)}, but does not wake the loop. Use it for several proposals in a
+     * row, and then call {@link #flush}: the core takes them together, and sends them in one message.
+     * If the loop runs for another reason, such as a tick, it takes them earlier.
+     */
+    public void enqueue(Proposal proposal) {
+        follow(mailbox.putQuietly(proposal), proposal);
+    }
+
+    /** Wakes the loop, if proposals from {@link #enqueue} still wait for it. */
+    public void flush() {
+        wakeIfNeeded(mailbox.flush());
+    }
+
+    private void follow(Mailbox.Put put, Proposal proposal) {
+        switch (put) {
             case QUEUED -> {
             }
             case WAKE -> loop.execute(run);

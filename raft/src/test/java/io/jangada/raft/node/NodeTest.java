@@ -133,6 +133,61 @@ final class NodeTest {
     }
 
     @Test
+    void enqueuedProposalsWaitForFlushAndTravelTogether() {
+        Node node = follower(options -> options);
+
+        node.enqueue(proposal("a"));
+        node.enqueue(proposal("b"));
+        assertThat(loop).isEmpty();
+        node.flush();
+        runLoop();
+
+        assertThat(proposalsSent()).containsExactly(forwarded("a", "b"));
+        assertThat(outcomes).hasSize(2);
+    }
+
+    @Test
+    void laterProposalDoesNotOvertakeAnEnqueuedOne() {
+        Node node = follower(options -> options);
+
+        node.enqueue(proposal("a"));
+        node.propose(proposal("b"));
+        runLoop();
+        node.flush();
+
+        assertThat(proposalsSent()).containsExactly(forwarded("a", "b"));
+        assertThat(loop).as("nothing is left to flush").isEmpty();
+    }
+
+    @Test
+    void stopEndsEnqueuedProposals() {
+        Node node = follower(options -> options);
+
+        node.enqueue(proposal("a"));
+        node.stop();
+        node.enqueue(proposal("b"));
+        runLoop();
+
+        assertThat(outcomes).hasSize(2)
+                .containsOnly(new ProposeOutcome.Dropped(DropReason.STOPPED, 2));
+    }
+
+    private Proposal proposal(String command) {
+        return new Proposal(Bytes.utf8(command)) {
+            @Override
+            protected void proposed(ProposeOutcome outcome) {
+                outcomes.add(outcome);
+            }
+        };
+    }
+
+    private static Message forwarded(String first, String second) {
+        return new Message.Propose(1, 2, List.of(
+                Entry.proposed(EntryType.NORMAL, Bytes.utf8(first)),
+                Entry.proposed(EntryType.NORMAL, Bytes.utf8(second))));
+    }
+
+    @Test
     void channelsCountWhatEntersAndWhatWaits() {
         Node node = node(NodeLimits.DEFAULT, true);
         node.propose(Bytes.utf8("a"), outcomes::add);

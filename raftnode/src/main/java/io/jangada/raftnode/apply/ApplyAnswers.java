@@ -29,25 +29,38 @@ import java.util.concurrent.CompletableFuture;
  * @param parts the group
  * @param votingGroup what the recovery of members needs of the group
  * @param node changes its configuration, and learns what is applied
- * @param proposals this member's proposals
- * @param changes this member's changes of membership
+ * @param proposer has this member's proposals and changes of membership
  * @param lost ends the proposals that a later term has passed
  * @param <R> the result of a command
  */
 public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node node,
-        PendingProposals<ProposalResult<R>> proposals,
-        PendingProposals<MembershipResult> changes,
-        LostProposals lost) implements EntryApplier.Listener<R> {
+        Proposer<R> proposer, LostProposals lost) implements EntryApplier.Listener<R> {
 
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
     /** About the memory that an entry takes beyond its encoded size. */
     private static final long ENTRY_BYTES = 16;
+    /** After so many answers, the proposals of their callbacks go on. So the other loops need not idle during a large batch. */
+    private static final int ANSWERS_MAX = 256;
 
     @Override
-    public void applied(Entry entry, R result) {
+    public void applied(List<Entry> entries, List<R> results) {
+        for (int from = 0; from < entries.size(); from += ANSWERS_MAX) {
+            int to = Math.min(entries.size(), from + ANSWERS_MAX);
+            proposer.beginAnswers();
+            try {
+                for (int i = from; i < to; i++) {
+                    answer(entries.get(i), results.get(i));
+                }
+            } finally {
+                proposer.endAnswers(node);
+            }
+        }
+    }
+
+    private void answer(Entry entry, R result) {
         Bytes sealed = entry.data();
         if (Envelope.proposer(sealed) == parts.memberId()) {
-            proposals.end(Envelope.sequence(sealed),
+            proposer.commands().end(Envelope.sequence(sealed),
                     new ProposalResult.Applied<>(entry.id(), result));
         }
     }
@@ -79,7 +92,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     public void membershipApplied(EntryId id, ConfChange change, ConfState result) {
         ConfChangeEntries.envelope(change)
                 .filter(envelope -> envelope.proposer() == parts.memberId())
-                .ifPresent(envelope -> changes.end(envelope.sequence(),
+                .ifPresent(envelope -> proposer.changes().end(envelope.sequence(),
                         new MembershipResult.Changed(id, result)));
         /* If all members crash and forget that this change is committed, they need a quorum of the voters before it. One of those may
          * be gone by then, although the present voters have a quorum. */

@@ -47,8 +47,8 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Receives the results. Called by the apply loop. */
     interface Listener<R> {
-        /** The state machine has applied the command of {@code entry}, which holds an {@link Envelope}. */
-        void applied(Entry entry, R result);
+        /** The state machine has applied the commands in {@code entries}, each in an {@link Envelope}. */
+        void applied(List<Entry> entries, List<R> results);
 
         /**
          * {@code change} is committed. The listener gives it to the core, and then calls
@@ -305,9 +305,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                 count, batch.size());
         applied = commands.get(begin + count - 1).index();
         timeline.applied(applied);
-        for (int i = 0; i < count; i++) {
-            listener.applied(commands.get(begin + i), results.get(i));
-        }
+        listener.applied(commands.subList(begin, begin + count), results);
         return count;
     }
 

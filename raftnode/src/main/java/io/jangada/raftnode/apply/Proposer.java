@@ -33,6 +33,10 @@ public final class Proposer<R> {
     private final long timeoutTicks;
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
+    /** Whether the apply loop completes futures of this group now. Apply loop. */
+    private boolean isAnswering;
+    /** Whether it has made proposals meanwhile. Apply loop. */
+    private boolean hasEnqueued;
 
     /** @param coreTerm returns the core's term, on the node loop */
     public Proposer(GroupParts parts, LongSupplier coreTerm, Ticker ticker,
@@ -93,9 +97,31 @@ public final class Proposer<R> {
     }
 
     private void submit(Node node, Proposal proposal) {
-        node.propose(proposal);
+        if (parts.host().applyLoop().inLoop() && isAnswering) {
+            node.enqueue(proposal);
+            hasEnqueued = true;
+        } else {
+            node.propose(proposal);
+        }
         if (isStopped.getAsBoolean()) { // The group may have ended its open proposals before this one came.
             stop();
+        }
+    }
+
+    /**
+     * Notes that the apply loop begins to complete futures. Their callbacks often propose again. If each of these proposals woke the node
+     * loop, each would get messages of its own. Apply loop.
+     */
+    void beginAnswers() {
+        isAnswering = true;
+    }
+
+    /** Lets {@code node} take the proposals that the callbacks have made. Apply loop. */
+    void endAnswers(Node node) {
+        isAnswering = false;
+        if (hasEnqueued) {
+            hasEnqueued = false;
+            node.flush();
         }
     }
 
