@@ -126,7 +126,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             - name: JANGADA_JAVA_OPTS
-              value: "-Xmx1g"
+              value: ""
           ports:
             - name: client
               containerPort: 2379

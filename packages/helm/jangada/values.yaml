@@ -13,8 +13,9 @@ storage:
   # The cluster's default class if empty.
   className: ""
 
-# Plan for the heap and 256 MiB more.
-javaOptions: -Xmx1g
+# More options for the JVM. They win over those that the member chooses.
+javaOptions: ""
+# The member sizes its heap and its caches by the limit of the memory, and its threads by that of the processors.
 resources:
   requests:
     cpu: 500m

@@ -27,9 +27,12 @@ size_for_server() {
   esac
   size_direct_memory
   options+=("-Djangada.memory=$((memory * 1024))" "-Djangada.memory.direct=$((direct * 1024))" "-Djangada.collector=${collector#Use}")
-  # The kernel may give huge pages only to those who ask. They save processor time, and cost memory.
-  if [[ $memory -ge $((512 * MIB)) && -r $huge_pages ]] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
-    options+=(-XX:+UseTransparentHugePages)
+  if [ "$memory" -lt $((512 * MIB)) ]; then
+    # Each compiler and each arena of glibc holds memory. Their numbers would follow the processors, of which the node may have many.
+    options+=(-XX:CICompilerCount=2)
+    export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+  elif [ -r "$huge_pages" ] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
+    options+=(-XX:+UseTransparentHugePages) # The kernel gives them only to those who ask. They save processor time, and cost memory.
   fi
 }
 
@@ -141,12 +144,16 @@ user_size() {
 # Tests set system to a folder with their own proc and sys.
 find_memory() {
   local controllers group
-  available=$SHARE_MAX is_own=false
+  is_own=false
   if user_size MaxRAM; then
     available=$kib is_own=true
     return
   fi
-  [ -r "$system/proc/meminfo" ] || return 0
+  if [ ! -r "$system/proc/meminfo" ]; then # macOS tells it in another way. Any other system counts as a large machine.
+    available=$(sysctl -n hw.memsize 2>/dev/null) || available=$((64 * GIB * 1024))
+    available=$((available / 1024))
+    return
+  fi
   read -r _ available _ <"$system/proc/meminfo"
   if [ ! -r "$system/proc/self/cgroup" ] || { user_has UseContainerSupport && [ "$value" = - ]; }; then return; fi
   while IFS=: read -r _ controllers group; do

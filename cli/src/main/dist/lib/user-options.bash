@@ -66,9 +66,10 @@ classify() {
 
 # Reads the options in the text $1, and puts $2 before each. Quotes keep spaces, and a comment runs from # to the end of its line.
 read_options() {
-  local text=$1 word
+  [ -n "$1" ] || return 0
+  local text=$1 word LC_ALL=C # The text may have any encoding.
   local next="^[[:space:]]*(#[^"$'\n'"]*|([^[:space:]\"']|\"[^\"]*\"|'[^']*')+)"
-  while [[ -n $text && $text =~ $next ]]; do
+  while [[ $text =~ $next ]]; do
     word=${BASH_REMATCH[1]}
     text=${text:${#BASH_REMATCH[0]}}
     [[ $word == \#* ]] || read_option "${2:-}${word//[\"\']/}"

@@ -109,6 +109,7 @@ final class ServerCommand implements Callable<Integer> {
         }
         server = started(config, options);
         logStart(config);
+        SizesLine.log(config);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         OldGeneration.collectWhenDoubled();
         Restarts restarts = new Restarts(System::nanoTime);

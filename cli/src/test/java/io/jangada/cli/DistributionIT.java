@@ -61,7 +61,8 @@ class DistributionIT {
     @Test
     void memberServesUntilItIsStopped() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("etcd"), etcd());
-        Process process = start(link, Map.of("ETCD_DATA_DIR", folder.resolve("data").toString()),
+        Process process = start(link, Map.of("ETCD_DATA_DIR", folder.resolve("data").toString(),
+                "JANGADA_JAVA_OPTS", "-XX:MaxRAM=768m -XX:ActiveProcessorCount=8"),
                 "-listen-client-urls", "http://127.0.0.1:0", "-advertise-client-urls",
                 "http://127.0.0.1:1", "-listen-peer-urls=http://127.0.0.1:0",
                 "--unsafe-no-fsync", "--warning-apply-duration=1h");
@@ -92,6 +93,10 @@ class DistributionIT {
                 && !line.toString().contains("the disk is slow")))
                 .as("the flag that has no effect is logged").hasSize(1)
                 .allMatch(line -> line.toString().contains("--unsafe-no-fsync"));
+        assertThat(log.stream().filter(line -> line.get("msg").getAsString().equals("sizes")))
+                .singleElement().asString().contains("\"memory\":\"768MiB\"", "SerialGC",
+                        "\"block-cache\":\"24MiB\"")
+                .containsPattern("\"client-loops\":\"?4\\b");
         assertThat(folder.resolve("data/member")).isDirectory();
     }
 

@@ -72,6 +72,13 @@ final class Launcher {
         write("sys/fs/cgroup/memory.max", (mib << 20) + "\n");
     }
 
+    /** Replaces the program {@code name} on the PATH by a shell script. */
+    void tool(String name, String script) {
+        assertThat(write("tools/" + name, "#!/bin/sh\n" + script).toFile().setExecutable(true))
+                .isTrue();
+        with("PATH", file("tools") + ":" + System.getenv("PATH"));
+    }
+
     Launcher with(String variable, String value) {
         environment.put(variable, value);
         return this;

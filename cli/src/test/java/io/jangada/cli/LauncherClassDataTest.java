@@ -56,10 +56,8 @@ class LauncherClassDataTest {
     @Test
     void clientCommandComputesNoChecksumOfAnUntouchedFile() {
         launcher.options("jangada", "train-client");
-        Path failing = launcher.write("tools/cksum", "#!/bin/sh\nexit 1\n");
-        assertThat(failing.toFile().setExecutable(true)).isTrue();
 
-        launcher.with("PATH", failing.getParent() + ":" + System.getenv("PATH"));
+        launcher.tool("cksum", "exit 1");
 
         assertThat(usesClassData("etcdctl")).isTrue();
     }

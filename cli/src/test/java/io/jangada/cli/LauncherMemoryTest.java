@@ -46,6 +46,15 @@ class LauncherMemoryTest {
     }
 
     @Test
+    void smallContainerSavesMemoryOutsideTheHeap() {
+        launcher.containerMib(256);
+        launcher.with("THEN", "echo arenas=$MALLOC_ARENA_MAX").with("MALLOC_ARENA_MAX", "");
+
+        assertThat(launcher.run("etcd").output()).contains("-XX:CICompilerCount=2", "arenas=2")
+                .doesNotContain("HugePages");
+    }
+
+    @Test
     void limitAboveTheMachinesMemoryDoesNotCount() {
         launcher.machineMib(768);
         launcher.containerMib(4096);
@@ -54,9 +63,13 @@ class LauncherMemoryTest {
     }
 
     @Test
-    void systemWithoutProcGetsTheHeapOfALargeMachine() throws IOException {
+    void systemWithoutProcIsAskedOrCountsAsLarge() throws IOException {
         Files.delete(launcher.file("proc/meminfo"));
 
+        launcher.tool("sysctl", "echo " + bytes(768));
+        assertThat(launcher.options("etcd")).contains(heap(512));
+
+        launcher.tool("sysctl", "exit 1");
         assertThat(launcher.options("etcd")).contains(heap(1024));
     }
 

@@ -17,17 +17,39 @@ class OldGenerationTest {
     }
 
     @Test
+    void nothingIsForcedOnALargeHeap() {
+        assertThat(churn("-XX:+UseSerialGC", "-Xmx4g")).contains("Pause Young")
+                .doesNotContain("System.gc()");
+    }
+
+    @Test
+    void longPauseForManyObjectsIsTheLastOne() {
+        assertThat(OldGeneration.thresholdBytes(100 << 20, Duration.ofMillis(150)))
+                .isEqualTo(200 << 20);
+        assertThat(OldGeneration.thresholdBytes(100 << 20, Duration.ofMillis(400)))
+                .isEqualTo(OldGeneration.NEVER);
+        assertThat(OldGeneration.thresholdBytes(20 << 20, Duration.ofSeconds(5)))
+                .isEqualTo(64 << 20);
+    }
+
+    @Test
     void anotherCollectorCausesNoFailure() {
         assertThat(largestHeapMib("-XX:+UseG1GC")).isPositive();
     }
 
     private static long largestHeapMib(String collector) {
+        return Long.parseLong(churn(collector, "-Xmx1g").lines()
+                .filter(line -> !line.startsWith("[")).toList().getLast());
+    }
+
+    /* Returns the collector's log, and the line of Churn. */
+    private static String churn(String collector, String heap) {
         Program.Result result = Program.run(Map.of(), List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), collector,
-                "-Xms96m", "-Xmx1g", "-XX:NewSize=24m", "-XX:NewRatio=4", "-cp",
+                "-Xms96m", heap, "-Xlog:gc", "-XX:NewSize=24m", "-XX:NewRatio=4", "-cp",
                 System.getProperty("java.class.path"), Churn.class.getName()));
         assertThat(result.exitCode()).as(result.output()).isZero();
-        return Long.parseLong(result.output().strip().lines().toList().getLast());
+        return result.output();
     }
 
     /** Allocates 1 GiB, and keeps the last 32 MiB. Prints the largest size of the heap, in MiB. */

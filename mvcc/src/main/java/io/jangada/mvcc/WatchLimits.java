@@ -20,10 +20,12 @@ public record WatchLimits(HistoryLimits history, int watchersPerStep, int pendin
 
     /**
      * Steps of 1,000 revisions, as in etcd, or 256 KiB, for 512 watchers; 20,000 waiting events or
-     * 16 MiB; batches of 64 KiB; an eighth of the heap for one revision.
+     * 16 MiB, but at most an eighth of the heap; batches of 64 KiB; an eighth of the heap for one
+     * revision.
      */
     public static final WatchLimits DEFAULT = new WatchLimits(new HistoryLimits(1_000, 256 << 10),
-            512, 20_000, 16 << 20, 64 << 10, Runtime.getRuntime().maxMemory() / 8);
+            512, 20_000, Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 8), 64 << 10,
+            Runtime.getRuntime().maxMemory() / 8);
 
     /** Checks the limits. */
     public WatchLimits {

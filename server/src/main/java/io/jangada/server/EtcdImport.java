@@ -3,9 +3,9 @@ package io.jangada.server;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -196,7 +196,8 @@ final class EtcdImport {
         try (DataDirectory directory = DataDirectory.open(importing, etcd::identity)) {
             try {
                 try (MvccStore store = MvccStore
-                        .open(RocksBackend.open(made.resolve("db"), RocksLimits.DEFAULT))) {
+                        .open(RocksBackend.open(made.resolve("db"),
+                                Sizes.ofProcess().database()))) {
                     etcd.writeState(store);
                 }
                 writeLog(places.logIn(made), directory.identity(), etcd);

@@ -59,6 +59,7 @@ import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.internal.Publisher;
 import io.jangada.server.internal.QuotaGrace;
 import io.jangada.server.internal.Readiness;
+import io.jangada.server.internal.Sizes;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.leader.LeaderCalls;
@@ -112,6 +113,7 @@ public final class EtcdServer implements AutoCloseable {
     private final ServerOptions options;
     private final UnaryOperator<Network> wires;
     private final Sampler sampler;
+    private final Sizes sizes = Sizes.ofProcess();
     private final GatedRegistry registry = new GatedRegistry();
     private final ServerLoops loops = new ServerLoops();
     private final EventLoopGroup clientLoops;
@@ -152,7 +154,7 @@ public final class EtcdServer implements AutoCloseable {
         this.answers = new LongAnswers(new SecureRandom(), metrics::sent);
         this.ending = new Ending(config.name(), () -> release(END_MAX));
         this.budget = new ResponseBudget(config.limits().responseBytesMax());
-        this.clientLoops = NettyLoops.create(Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
+        this.clientLoops = NettyLoops.create(sizes.clientLoops(),
                 new DefaultThreadFactory("clients"));
         this.peerLoop = NettyLoops.create(1, new DefaultThreadFactory("peers"));
         this.loop = loops.loop("server-" + config.name(), ending::failed);
@@ -164,7 +166,7 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     private ThreadPoolExecutor readers(String names) {
-        return new ThreadPoolExecutor(2, 2, 0, TimeUnit.SECONDS,
+        return new ThreadPoolExecutor(sizes.readers(), sizes.readers(), 0, TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(config.limits().rangesWaitingMax()),
                 Thread.ofPlatform().daemon().name(names + config.name() + "-", 0).factory());
     }
@@ -391,8 +393,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /* Until an upgrade ends, the quota counts the size on disk. It is measured often enough for a small quota. */
-    private static RocksLimits limits(ServerConfig config) {
-        RocksLimits limits = RocksLimits.DEFAULT
+    private RocksLimits limits(ServerConfig config) {
+        RocksLimits limits = sizes.database()
                 .withOpenFilesMax(Descriptors.ofProcess().forTables());
         return config.quotaBackendBytes() <= 0
                 ? limits

@@ -3,7 +3,6 @@ package io.jangada.server;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.mvcc.rocksdb.RoomListener;
 import io.jangada.raftnode.internal.SoleVoter;
 import io.jangada.raftnode.internal.StoppedHost;
@@ -11,6 +10,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.EmptyState;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.WalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ public final class ForcedCluster {
                 throw new IllegalStateException("no room on the disk of " + database);
             }
         };
-        RocksBackend rows = RocksBackend.open(database, RocksLimits.DEFAULT, ignored -> {},
+        RocksBackend rows = RocksBackend.open(database, Sizes.ofProcess().database(), ignored -> {},
                 noWaiting, Applier::check);
         try {
             return MvccStore.open(rows);

@@ -3,7 +3,6 @@ package io.jangada.server;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.raft.model.EntryId;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
@@ -12,6 +11,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.Origin;
 import io.jangada.server.internal.RestoredMember;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -136,7 +136,7 @@ public final class Restoration {
         RestoredMember restored = new RestoredMember(EtcdServer.members(identity));
         Path member = work.resolve(MEMBER);
         try (MvccStore store = MvccStore
-                .open(RocksBackend.open(member.resolve("db"), RocksLimits.DEFAULT))) {
+                .open(RocksBackend.open(member.resolve("db"), Sizes.ofProcess().database()))) {
             restored.writeState(store, file, bump);
         }
         try (Wal wal = Wal.open(disk, unfinishedWalDir(), WalConfig.DEFAULT,

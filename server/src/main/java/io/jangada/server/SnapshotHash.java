@@ -7,9 +7,9 @@ import io.jangada.mvcc.KvHash;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,8 @@ public record SnapshotHash(long hash, long hashRevision, long compactRevision) {
         try (SnapshotFile file = SnapshotFile.open(snapshot)) {
             Path directory = Files.createTempDirectory(work, "jangada-hash");
             try (MvccStore store = MvccStore
-                    .open(RocksBackend.open(directory.resolve("db"), RocksLimits.DEFAULT))) {
+                    .open(RocksBackend.open(directory.resolve("db"),
+                            Sizes.ofProcess().database()))) {
                 file.restore(store.importHistory(), RevisionBump.NONE);
                 try (ReadView view = store.view()) {
                     KvHash hash = view.hashKv(revision);

@@ -14,6 +14,7 @@ import io.jangada.server.Quarantine.Step;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.grpc.CorruptGuard;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.WalCorruptException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,7 +124,7 @@ final class StateRepair {
             Function<Consumer<CorruptBackendException>, Backend> backend) {
         Backend rows = backend.apply(this::unreadable);
         try {
-            return MvccStore.open(rows);
+            return MvccStore.open(rows, Sizes.ofProcess().keyCacheBytes());
         } catch (RuntimeException failed) {
             rows.close();
             throw failed;

@@ -4,7 +4,6 @@ package io.jangada.server;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.mvcc.rocksdb.RoomListener;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.internal.StoppedHost;
@@ -14,6 +13,7 @@ import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.EmptyState;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.FileDisk;
@@ -93,7 +93,7 @@ public final class StoppedMember {
             }
         };
         try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
-                RocksLimits.DEFAULT, ignored -> {}, noWaiting, Applier::check))) {
+                Sizes.ofProcess().database(), ignored -> {}, noWaiting, Applier::check))) {
             StoppedHost host = new StoppedHost(new FileDisk(),
                     new WalIdentity(identity.clusterId(), identity.memberId()), walDirectory,
                     copy.resolve("snap"));
@@ -130,8 +130,9 @@ public final class StoppedMember {
 
     private static void defragment(DataDirectory.Identity identity, Path database)
             throws IOException {
-        try (MvccStore store = MvccStore.open(RocksBackend.open(database, RocksLimits.DEFAULT,
-                ignored -> {}, ignored -> {}, Applier::check))) {
+        try (MvccStore store = MvccStore
+                .open(RocksBackend.open(database, Sizes.ofProcess().database(),
+                        ignored -> {}, ignored -> {}, Applier::check))) {
             store.defragment();
         } catch (RuntimeException failed) {
             throw new IOException("the state of member " + Long.toHexString(identity.memberId())

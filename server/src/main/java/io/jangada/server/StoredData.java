@@ -5,11 +5,11 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.Quarantine.Step;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.Sizes;
 import io.jangada.wal.WalCorruptException;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
@@ -90,7 +90,7 @@ final class StoredData {
 
     private static Backend meta(ServerConfig config) {
         return RocksBackend.readMeta(config.dataDir().resolve("member").resolve("db"),
-                RocksLimits.DEFAULT);
+                Sizes.ofProcess().database());
     }
 
     /** The member's log and snapshots. */

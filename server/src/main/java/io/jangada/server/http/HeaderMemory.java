@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the memory for long headers of calls, on all connections together. Thread-safe. */
 public final class HeaderMemory {
-    /** Twice the maximum length of one call's headers. */
+    /** Twice the maximum length of one call's headers. A small heap gives a third of itself instead. */
     private static final long BYTES_MIN = 32 << 20;
     private static final int HEAP_PART = 16;
 
@@ -14,11 +14,15 @@ public final class HeaderMemory {
 
     /** A limit that is a part of the heap. */
     public HeaderMemory() {
-        this(Math.max(BYTES_MIN, Runtime.getRuntime().maxMemory() / HEAP_PART));
+        this(bytesMax(Runtime.getRuntime().maxMemory()));
     }
 
     HeaderMemory(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    static long bytesMax(long heapBytes) {
+        return Math.max(Math.min(BYTES_MIN, heapBytes / 3), heapBytes / HEAP_PART);
     }
 
     /** Counts {@code count} bytes and returns whether they are within the limit. The caller must give them back in any case. */

@@ -60,6 +60,13 @@ class LongHeadersTest {
     }
 
     @Test
+    void longHeadersCannotFillASmallHeap() {
+        assertThat(HeaderMemory.bytesMax(48 << 20)).isEqualTo(16 << 20);
+        assertThat(HeaderMemory.bytesMax(128 << 20)).isEqualTo(32 << 20);
+        assertThat(HeaderMemory.bytesMax(1024 << 20)).isEqualTo(64 << 20);
+    }
+
+    @Test
     void connectionWithTooManyLongHeadersIsClosed() {
         say(Unpooled.buffer().writeZero(PREFACE_BYTES));
         for (int i = 0; i < 3; i++) {

@@ -1,0 +1,61 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal;
+
+import io.jangada.mvcc.rocksdb.RocksLimits;
+
+/**
+ * The sizes of a member's caches and thread pools, as its machine allows them (ADR 19). None of them changes the result of an entry.
+ * Immutable.
+ *
+ * @param memoryBytes the memory that the process plans with, the heap included
+ * @param heapBytes the largest heap
+ * @param processors the processors that the process may use
+ */
+public record Sizes(long memoryBytes, long heapBytes, int processors) {
+
+    private static final long MIB = 1 << 20;
+    /** For a member in another program, whose memory the scripts in bin have not measured. */
+    private static final long MEMORY_BYTES_DEFAULT = 2048 * MIB;
+    /** Each thread that serves clients holds buffers and pages of answers. A small container may see all processors of a large node. */
+    private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
+    private static final int THREADS_MAX = 16;
+    /** More would compete with the log for the disk. */
+    private static final int DATABASE_THREADS_MAX = 8;
+
+    /** The sizes for this process. */
+    public static Sizes ofProcess() {
+        Runtime java = Runtime.getRuntime();
+        return new Sizes(Long.getLong("jangada.memory", MEMORY_BYTES_DEFAULT), java.maxMemory(),
+                java.availableProcessors());
+    }
+
+    /** The number of loops for the clients' connections. Two processors are busy enough with one, beside the member's other loops. */
+    public int clientLoops() {
+        return processors <= 2 ? 1 : threads();
+    }
+
+    /** The number of threads for short reads from the disk, and again for long ones. */
+    public int readers() {
+        return threads();
+    }
+
+    /** The heap for the latest values of keys. */
+    public long keyCacheBytes() {
+        return Math.min(heapBytes / 8, 16 * MIB);
+    }
+
+    /** The limits of RocksDB. Only its cache gains by more than 1 GiB of memory: larger write buffers would lengthen a restart. */
+    public RocksLimits database() {
+        RocksLimits usual = RocksLimits.DEFAULT;
+        long buffersBytes = Math.clamp(memoryBytes / 32, 4 * MIB, usual.writeBuffersBytes());
+        return new RocksLimits(Math.max(buffersBytes, memoryBytes / 64), buffersBytes,
+                usual.openFilesMax(), Math.min(threads(), DATABASE_THREADS_MAX),
+                usual.sizeStepBytes());
+    }
+
+    /* One for two processors. The others are for the loops of Raft, the collector and the compilers. */
+    private int threads() {
+        return Math.clamp(Math.min(processors / 2, heapBytes / HEAP_BYTES_PER_THREAD), 2,
+                THREADS_MAX);
+    }
+}

@@ -1,0 +1,41 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.mvcc.rocksdb.RocksLimits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SizesTest {
+    @ParameterizedTest
+    @CsvSource({"64, 32, 4, 4, 4", "192, 64, 6, 6, 8", "768, 512, 24, 24, 16",
+        "1280, 1024, 32, 32, 16", "8192, 4096, 128, 32, 16"})
+    void cachesFollowTheMemory(long memoryMib, long heapMib, long blocksMib, long buffersMib,
+            long keysMib) {
+        Sizes sizes = new Sizes(memoryMib << 20, heapMib << 20, 2);
+
+        assertThat(sizes.database().blockCacheBytes()).isEqualTo(blocksMib << 20);
+        assertThat(sizes.database().writeBuffersBytes()).isEqualTo(buffersMib << 20);
+        assertThat(sizes.keyCacheBytes()).isEqualTo(keysMib << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1024, 1, 2, 2", "2, 1024, 1, 2, 2", "3, 1024, 2, 2, 2", "16, 1024, 8, 8, 8",
+        "128, 4096, 16, 16, 8", "128, 64, 2, 2, 2"})
+    void threadsFollowTheProcessorsAsFarAsTheHeapAllows(int processors, long heapMib, int loops,
+            int readers, int databaseThreads) {
+        Sizes sizes = new Sizes(heapMib << 21, heapMib << 20, processors);
+
+        assertThat(sizes.clientLoops()).isEqualTo(loops);
+        assertThat(sizes.readers()).isEqualTo(readers);
+        assertThat(sizes.database().backgroundThreads()).isEqualTo(databaseThreads);
+    }
+
+    @Test
+    void memberInAnotherProgramHasTheUsualDatabase() {
+        assertThat(new Sizes(Sizes.ofProcess().memoryBytes(), 128 << 20, 2).database())
+                .isEqualTo(RocksLimits.DEFAULT);
+    }
+}
