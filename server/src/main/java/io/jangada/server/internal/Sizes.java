@@ -4,7 +4,7 @@ package io.jangada.server.internal;
 import io.jangada.mvcc.rocksdb.RocksLimits;
 
 /**
- * The sizes of a member's caches and thread pools, as its machine allows them (ADR 19). None of them changes the result of an entry.
+ * The sizes of a member's caches, queues and thread pools, as its machine allows them (ADR 19). None of them changes the result of an entry.
  * Immutable.
  *
  * @param memoryBytes the memory that the process plans with, the heap included
@@ -42,6 +42,11 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
     /** The heap for the latest values of keys. */
     public long keyCacheBytes() {
         return Math.min(heapBytes / 8, 16 * MIB);
+    }
+
+    /** The size of the writes that wait for their result. The member holds each of them about three times. */
+    public long pendingWritesBytes() {
+        return heapBytes / 8;
     }
 
     /** The limits of RocksDB. Only its cache gains by more than 1 GiB of memory: larger write buffers would lengthen a restart. */

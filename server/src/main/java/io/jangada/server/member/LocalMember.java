@@ -20,6 +20,7 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.Sizes;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -63,6 +65,9 @@ public final class LocalMember {
     private final LongAdder readIndexFailures = new LongAdder();
     private final LongAdder slowReadIndexes = new LongAdder();
     private final AtomicInteger waiting = new AtomicInteger();
+    /** The size of the commands that have no result yet. */
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final long pendingBytesMax;
 
     /** A request on its way into the log; {@code term} is the one in which it arrived. */
     private record Proposal(Bytes command, long term, long deadlineNanos, Caller caller,
@@ -96,6 +101,14 @@ public final class LocalMember {
     public LocalMember(ServerConfig config, long clusterId, long memberId, MvccStore store,
             RaftNode<ApplyResult> node, EventLoop loop, Clock clock, Executor readers,
             Executor shortReaders) {
+        this(config, clusterId, memberId, store, node, loop, clock, readers, shortReaders,
+                Sizes.ofProcess());
+    }
+
+    LocalMember(ServerConfig config, long clusterId, long memberId, MvccStore store,
+            RaftNode<ApplyResult> node, EventLoop loop, Clock clock, Executor readers,
+            Executor shortReaders, Sizes sizes) {
+        this.pendingBytesMax = sizes.pendingWritesBytes();
         this.shortReaders = shortReaders;
         this.config = config;
         this.clusterId = clusterId;
@@ -206,8 +219,10 @@ public final class LocalMember {
     /** Proposes {@code request} for {@code caller}: the caller of an earlier request, or {@link Caller#MEMBER}. */
     public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
         RaftStatus status = node.status();
-        long gapMax = hasPriority(caller, request) ? PRIORITY_APPLY_GAP_MAX : APPLY_GAP_MAX;
-        if (status.commit() - status.applied() > gapMax) {
+        boolean hasPriority = hasPriority(caller, request);
+        long gapMax = hasPriority ? PRIORITY_APPLY_GAP_MAX : APPLY_GAP_MAX;
+        if (status.commit() - status.applied() > gapMax
+                || (!hasPriority && pendingBytes.get() >= pendingBytesMax)) {
             answer.failed(EtcdError.TOO_MANY_REQUESTS);
             return;
         }
@@ -218,6 +233,7 @@ public final class LocalMember {
             answer.failed(EtcdError.REQUEST_TOO_LARGE);
             return;
         }
+        pendingBytes.addAndGet(encoded.length);
         long now = clock.nanos();
         RequestTrace notes = RequestTrace.current();
         if (notes != RequestTrace.NONE) {
@@ -238,6 +254,7 @@ public final class LocalMember {
 
     private void propose(Proposal proposal, Answer answer) {
         var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
+            pendingBytes.addAndGet(-proposal.command().size());
             long deadlineNanos = proposal.deadlineNanos();
             RequestTrace taken = proposal.notes() == RequestTrace.NONE
                     ? lateNotes(Way.PROPOSAL, proposal.caller(), deadlineNanos - patienceNanos)
@@ -254,6 +271,7 @@ public final class LocalMember {
                     answer(applied.result(), noted);
                 case ProposalResult.Refused<ApplyResult> refused -> {
                     if (mayWait(refused.reason(), noted, deadlineNanos)) {
+                        pendingBytes.addAndGet(proposal.command().size());
                         Answer once = InTime.of(answer, loop, deadlineNanos - clock.nanos());
                         loop.schedule(() -> {
                             waiting.decrementAndGet();
