@@ -1,10 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.Sizes;
+import io.jangada.server.config.internal.Sizes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +15,6 @@ final class SizesLine {
 
     static void log(ServerConfig config) {
         Sizes sizes = Sizes.ofProcess();
-        RocksLimits database = sizes.database();
         LOGGER.info("sizes memory={}MiB heap={}MiB direct-memory={}MiB collector={}"
                 + " block-cache={}MiB write-buffers={}MiB memory-of-a-write={}MiB"
                 + " pending-responses={}MiB processors={} client-loops={} readers={}"
@@ -24,10 +22,10 @@ final class SizesLine {
                 sizes.memoryBytes() >> 20, sizes.heapBytes() >> 20,
                 Long.getLong("jangada.memory.direct", sizes.heapBytes()) >> 20,
                 System.getProperty("jangada.collector", "default"),
-                database.blockCacheBytes() >> 20, database.writeBuffersBytes() >> 20,
+                sizes.blockCacheBytes() >> 20, sizes.writeBuffersBytes() >> 20,
                 EntryMemory.ofProcess() >> 20, config.limits().responseBytesMax() >> 20,
                 sizes.processors(), sizes.clientLoops(), sizes.readers(),
-                database.backgroundThreads());
+                sizes.databaseThreads());
         if (sizes.heapBytes() > sizes.memoryBytes() * 7 / 8) {
             LOGGER.warn("the heap leaves too little memory, and the system may kill this member:"
                     + " remove the heap's size from the JVM's options, or raise the memory's limit");

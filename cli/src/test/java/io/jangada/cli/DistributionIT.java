@@ -95,8 +95,7 @@ class DistributionIT {
                 .allMatch(line -> line.toString().contains("--unsafe-no-fsync"));
         assertThat(log.stream().filter(line -> line.get("msg").getAsString().equals("sizes")))
                 .singleElement().asString().contains("\"memory\":\"768MiB\"", "SerialGC",
-                        "\"block-cache\":\"24MiB\"")
-                .containsPattern("\"client-loops\":\"?4\\b");
+                        "\"block-cache\":\"24MiB\"", "\"client-loops\":4");
         assertThat(folder.resolve("data/member")).isDirectory();
     }
 

@@ -5,7 +5,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.Sizes;
+import io.jangada.server.config.internal.Sizes;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;

@@ -9,7 +9,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
-import io.jangada.server.internal.Sizes;
+import io.jangada.server.config.internal.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

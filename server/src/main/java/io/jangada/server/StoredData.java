@@ -9,7 +9,7 @@ import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.Quarantine.Step;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.Sizes;
+import io.jangada.server.config.internal.Sizes;
 import io.jangada.wal.WalCorruptException;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;

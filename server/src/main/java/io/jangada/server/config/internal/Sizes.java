@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.internal;
+package io.jangada.server.config.internal;
 
 import io.jangada.mvcc.rocksdb.RocksLimits;
 
@@ -49,13 +49,26 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
         return heapBytes / 8;
     }
 
-    /** The limits of RocksDB. Only its cache gains by more than 1 GiB of memory: larger write buffers would lengthen a restart. */
+    /** The memory for RocksDB's writes. It does not grow beyond the usual size, since a restart applies them all again. */
+    public long writeBuffersBytes() {
+        return Math.clamp(memoryBytes / 32, 4 * MIB, RocksLimits.DEFAULT.writeBuffersBytes());
+    }
+
+    /** The memory for blocks that RocksDB has read. */
+    public long blockCacheBytes() {
+        return Math.max(writeBuffersBytes(), memoryBytes / 64);
+    }
+
+    /** The number of threads that flush and merge RocksDB's files. */
+    public int databaseThreads() {
+        return Math.min(threads(), DATABASE_THREADS_MAX);
+    }
+
+    /** RocksDB's limits, with these sizes. */
     public RocksLimits database() {
         RocksLimits usual = RocksLimits.DEFAULT;
-        long buffersBytes = Math.clamp(memoryBytes / 32, 4 * MIB, usual.writeBuffersBytes());
-        return new RocksLimits(Math.max(buffersBytes, memoryBytes / 64), buffersBytes,
-                usual.openFilesMax(), Math.min(threads(), DATABASE_THREADS_MAX),
-                usual.sizeStepBytes());
+        return new RocksLimits(blockCacheBytes(), writeBuffersBytes(), usual.openFilesMax(),
+                databaseThreads(), usual.sizeStepBytes());
     }
 
     /* One for two processors. The others are for the loops of Raft, the collector and the compilers. */
