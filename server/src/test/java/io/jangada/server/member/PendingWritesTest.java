@@ -28,7 +28,7 @@ class PendingWritesTest {
             .build();
     private static final InternalRaftRequest ALARM = InternalRaftRequest.newBuilder()
             .setAlarm(AlarmRequest.getDefaultInstance()).build();
-    private static final Sizes SIZES = new Sizes(1 << 20, 8 * 2_000, 1);
+    private static final Sizes SIZES = new Sizes(1 << 20, 32 * 2_000, 1);
     private static final String DONE = "done";
     private static final String REFUSED = EtcdError.TOO_MANY_REQUESTS.name();
     private static final String LATE = EtcdError.NEVER_PROPOSED.name();

@@ -18,6 +18,8 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
     private static final long MEMORY_BYTES_DEFAULT = 2048 * MIB;
     /** Each thread that serves clients holds buffers and pages of answers. A small container may see all processors of a large node. */
     private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
+    /** The part of the heap that the caches, the log and the program itself take. */
+    private static final long FIXED_HEAP_BYTES = 48 * MIB;
     private static final int THREADS_MAX = 16;
     /** More would compete with the log for the disk. */
     private static final int DATABASE_THREADS_MAX = 8;
@@ -44,9 +46,9 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
         return Math.min(heapBytes / 8, 16 * MIB);
     }
 
-    /** The size of the writes that wait for their result. The member holds each of them about three times. */
+    /** The size of the writes that wait for their result. The member holds each of them several times. */
     public long pendingWritesBytes() {
-        return heapBytes / 8;
+        return Math.max(heapBytes / 32, (heapBytes - FIXED_HEAP_BYTES) / 8);
     }
 
     /** The memory for RocksDB's writes. It does not grow beyond the usual size, since a restart applies them all again. */

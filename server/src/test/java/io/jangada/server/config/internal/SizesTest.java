@@ -33,6 +33,13 @@ class SizesTest {
         assertThat(sizes.database().backgroundThreads()).isEqualTo(databaseThreads);
     }
 
+    @ParameterizedTest
+    @CsvSource({"64, 2", "128, 10", "1024, 122"})
+    void smallHeapHasLittleRoomForWrites(long heapMib, long writesMib) {
+        assertThat(new Sizes(heapMib << 21, heapMib << 20, 2).pendingWritesBytes())
+                .isEqualTo(writesMib << 20);
+    }
+
     @Test
     void memberInAnotherProgramHasTheUsualDatabase() {
         assertThat(new Sizes(Sizes.ofProcess().memoryBytes(), 128 << 20, 2).database())
