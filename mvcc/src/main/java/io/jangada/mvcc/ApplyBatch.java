@@ -167,12 +167,14 @@ public final class ApplyBatch {
         leases += moreLeases;
     }
 
-    void committed(Batch txnChanges, List<Event> events, long txnEventBytes, long txnRevision) {
+    void committed(Batch txnChanges, List<Event> events, long txnEventBytes,
+            long replacedBytes, long txnRevision) {
         pending.add(txnChanges);
         eventBytes += txnEventBytes + (long) EVENT_OVERHEAD_BYTES * events.size();
         if (!events.isEmpty()) {
             revision = txnRevision;
             changes.add(new RevisionEvents(txnRevision, events));
+            store.replacedBytes().add(txnRevision, events.size(), replacedBytes);
         }
         open = null;
     }

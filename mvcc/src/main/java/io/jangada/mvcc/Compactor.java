@@ -9,7 +9,6 @@ import io.jangada.mvcc.backend.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the rows that a compaction at revision C has made obsolete, step by step. These are, for
@@ -55,9 +54,8 @@ final class Compactor {
     private final Backend backend;
     private final LatestCache cache;
     private final LiveBytes live;
+    private final ReplacedBytes replaced = new ReplacedBytes();
     private ByteString position;
-    /** Null between two compactions. */
-    private @Nullable ChangeSizes sizes;
     /** The bytes of the history that the current step frees, and the part that it had to look up. */
     private long freedBytes;
     private long lookedUpBytes;
@@ -100,6 +98,11 @@ final class Compactor {
         return finishedRevision;
     }
 
+    /** Transactions note here what they replace. */
+    ReplacedBytes replaced() {
+        return replaced;
+    }
+
     /** The deleted keys whose rows the last step has removed. */
     List<ByteString> dropped() {
         return dropped;
@@ -134,7 +137,6 @@ final class Compactor {
         cache.written(deletes);
         if (walkedAll) {
             finishedRevision = target;
-            sizes = null;
         }
         if (deletedKeys >= (walkedAll ? KEYS_BEFORE_DROPPING : KEYS_BEFORE_DROPPING_MEANWHILE)) {
             deletedKeys = 0;
@@ -143,20 +145,28 @@ final class Compactor {
         return target != finishedRevision || reads.compactRevision() != finishedRevision;
     }
 
+    /* A step ends only between spans, so that the live bytes are exact after each step. */
     private boolean walk(Reads reads, int rowsMax, Batch deletes) {
-        ChangeSizes known = sizes == null ? new ChangeSizes(target - finishedRevision) : sizes;
-        sizes = known;
         freedBytes = 0;
         lookedUpBytes = 0;
+        long spanEnd = 0;
         try (Cursor changes = reads.reader().cursor(Table.HISTORY, position,
                 Rows.historyFrom(target + 1))) {
-            int walked = 0;
-            while (changes.isValid() && walked < rowsMax && lookedUpBytes < LOOKED_UP_BYTES_MAX) {
+            for (int walked = 0; changes.isValid(); changes.next(), walked++) {
                 Link link = Version.link(changes.valueHead(Version.HEAD_BYTES_MAX));
+                long revision = link.id().main();
+                if (revision > spanEnd) {
+                    if (walked >= rowsMax || lookedUpBytes >= LOOKED_UP_BYTES_MAX) {
+                        break;
+                    }
+                    ReplacedBytes.Span span = replaced.take(revision, target, rowsMax);
+                    if (span != null) {
+                        spanEnd = span.lastRevision();
+                        freedBytes += span.bytes();
+                    }
+                }
                 walkOver(link, changes, reads, deletes);
-                countFreed(link, Usage.changeBytes(link, changes.valueBytes()), known, reads);
-                changes.next();
-                walked++;
+                countPrevious(link.previous(), revision <= spanEnd, reads);
             }
             if (changes.isValid()) {
                 position = changes.key();
@@ -178,6 +188,7 @@ final class Compactor {
         }
         if (isDropped(change)) {
             dropTombstone(change, key(changes), reads, deletes);
+            freedBytes += Usage.changeBytes(link, changes.valueBytes());
         }
     }
 
@@ -186,28 +197,18 @@ final class Compactor {
         return !change.isPut() && change.main() >= finishedRevision && change.main() < target;
     }
 
-    /* A dropped tombstone may be named by a link as well, and must count only once. */
-    private void countFreed(Link link, int bytes, ChangeSizes known, Reads reads) {
-        ChangeId previous = link.previous();
-        if (!previous.isNone() && !isDropped(previous)) {
-            int previousBytes = known.get(previous);
-            freedBytes += previousBytes == ChangeSizes.UNKNOWN
-                    ? lookUp(previous, reads)
-                    : previousBytes;
+    /*
+     * A span has counted its replaced puts, and a dropped tombstone has counted itself. The row is
+     * missing if the last compaction, or this one before a restart, has deleted it.
+     */
+    private void countPrevious(ChangeId previous, boolean isInSpan, Reads reads) {
+        if (previous.isNone() || isDropped(previous) || (isInSpan && previous.isPut())) {
+            return;
         }
-        if (isDropped(link.id())) {
-            freedBytes += bytes;
-        } else {
-            known.put(link.id(), bytes);
-        }
-    }
-
-    /** The size of {@code change}; 0 if the last compaction, or this one before a restart, has deleted it. */
-    private int lookUp(ChangeId change, Reads reads) {
-        int bytes = reads.reader().get(Table.HISTORY, change.row())
+        int bytes = reads.reader().get(Table.HISTORY, previous.row())
                 .map(row -> Usage.changeBytes(Version.link(row), row.size())).orElse(0);
         lookedUpBytes += bytes;
-        return bytes;
+        freedBytes += bytes;
     }
 
     private static ByteString key(Cursor changes) {

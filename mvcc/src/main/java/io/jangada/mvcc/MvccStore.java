@@ -250,7 +250,12 @@ public final class MvccStore implements AutoCloseable {
         }
     }
 
+    ReplacedBytes replacedBytes() {
+        return compactor.replaced();
+    }
+
     void aborted() {
+        replacedBytes().clear(); // It has the batch's transactions already.
         endBatch();
     }
 

@@ -22,6 +22,11 @@ record Usage(long historyBytes, long leases) {
         return CHANGE_OVERHEAD_BYTES + rowBytes - Version.linkBytes(link);
     }
 
+    /** The same for the put of {@code keyValue}. */
+    static int changeBytes(KeyValue keyValue) {
+        return CHANGE_OVERHEAD_BYTES + keyValue.encodedBytes();
+    }
+
     /** The space of the whole database. */
     long bytes() {
         return EMPTY_BYTES + Math.max(0, historyBytes + LEASE_BYTES * leases);

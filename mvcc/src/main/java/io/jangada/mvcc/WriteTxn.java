@@ -45,6 +45,8 @@ public final class WriteTxn {
     /** The two parts of the {@link Usage} that this transaction adds. */
     private long historyBytes;
     private int leases;
+    /** See {@link ReplacedBytes}. */
+    private long replacedBytes;
     private boolean ended;
 
     WriteTxn(ApplyBatch batch, Reads base) {
@@ -120,6 +122,9 @@ public final class WriteTxn {
                         before)),
                 changes);
         attach(key, before == null ? 0 : before.lease(), leaseId, changes);
+        if (before != null) {
+            replace(Usage.changeBytes(before));
+        }
         return previous;
     }
 
@@ -281,7 +286,7 @@ public final class WriteTxn {
         long revision = revision();
         end();
         batch.grow(historyBytes, leases);
-        batch.committed(changes, events, eventBytes, revision);
+        batch.committed(changes, events, eventBytes, replacedBytes, revision);
         return revision;
     }
 
@@ -294,6 +299,8 @@ public final class WriteTxn {
     private void delete(Present present, Batch into) {
         Link latest = present.link();
         KeyValue before = present.keyValue();
+        // Beyond this limit, the value may not have been read.
+        replace(eventBytes < EVENT_BYTES_MAX ? Usage.changeBytes(before) : ReplacedBytes.UNKNOWN);
         ByteString key = before.key();
         long main = beginRevision + 1;
         record(latest.next(new ChangeId(main, events.size(), EventType.DELETE), compactRevision),
@@ -301,6 +308,10 @@ public final class WriteTxn {
                         beforeRevision(Optional.of(latest), key, before)),
                 into);
         attach(key, before.lease(), 0, into);
+    }
+
+    private void replace(long bytes) {
+        replacedBytes = ReplacedBytes.sum(replacedBytes, bytes);
     }
 
     /*

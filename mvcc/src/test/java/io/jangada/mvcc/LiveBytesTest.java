@@ -67,7 +67,8 @@ final class LiveBytesTest {
         for (int i = 0; i < 600; i++) {
             switch (random.nextInt(12)) {
                 case 0 -> compact();
-                case 1, 2, 3 -> store.compactStep(1 + random.nextInt(6));
+                case 1, 2, 3 ->
+                    store.compactStep(1 + random.nextInt(random.nextBoolean() ? 6 : 60));
                 case 4 -> reopen();
                 case 5 -> store.restore(state());
                 case 6 -> count();
@@ -194,15 +195,56 @@ final class LiveBytesTest {
     }
 
     @Test
-    void aCompactionReadsNoRecentChangeTwice() {
-        for (int round = 0; round < 10; round++) {
-            fill(50, 100);
+    void aCompactionLooksUpOnlyTheRowsAtItsEnds() {
+        fill(4 * ReplacedBytes.SPAN_CHANGES, 100);
+        fill(4 * ReplacedBytes.SPAN_CHANGES, 200);
+        long revision = store.revision();
+        for (long target : new long[]{revision - ReplacedBytes.SPAN_CHANGES - 10, revision}) {
+            ApplyBatch batch = store.beginBatch();
+            batch.compact(target);
+            batch.commit();
+            long getsBefore = reads.gets;
+            while (store.compactStep(ReplacedBytes.SPAN_CHANGES + 1)) {
+                assertExact();
+            }
+            assertThat(reads.gets - getsBefore).isLessThan(ReplacedBytes.SPAN_CHANGES);
+            assertExact();
         }
+    }
+
+    @Test
+    void anAbortedBatchFreesNothing() {
+        fill(1, 100);
+        ApplyBatch batch = store.beginBatch();
+        WriteTxn txn = batch.begin();
+        txn.put(bytes("k0"), ByteString.EMPTY, 0);
+        txn.commit();
+        batch.abort();
+        fill(2, 100);
         compact();
-        long getsBefore = reads.gets;
-        finishCompaction();
-        assertThat(reads.gets).isEqualTo(getsBefore);
+        store.compactStep(1_000);
         assertExact();
+    }
+
+    @Test
+    void valuesThatADeletionHasNotReadAreFreedToo() {
+        fill((int) (WriteTxn.EVENT_BYTES_MAX >> 20) + 3, 1 << 20);
+        write(txn -> txn.deleteRange(KeyRange.ALL, RangeOptions.Content.COUNT, ignored -> {}));
+        compact();
+        while (store.compactStep(1_000)) {
+            assertExact();
+        }
+        assertExact();
+    }
+
+    @Test
+    void onlyTheLatestSpansAreRemembered() {
+        ReplacedBytes replaced = new ReplacedBytes();
+        for (int revision = 1; revision <= ReplacedBytes.SPANS_MAX + 1; revision++) {
+            replaced.add(revision, ReplacedBytes.SPAN_CHANGES, 100);
+        }
+        assertThat(replaced.take(1, 2, 1_000)).isNull();
+        assertThat(replaced.take(2, 2, 1_000)).isNotNull();
     }
 
     @Test
@@ -214,11 +256,13 @@ final class LiveBytesTest {
         finishCompaction();
         write(txn -> txn.deleteRange(KeyRange.ALL));
         compact();
+        reopen();
 
         long getsBefore = reads.gets;
         assertThat(store.compactStep(1_000)).isTrue();
         assertThat(reads.gets - getsBefore).isLessThanOrEqualTo(3);
         finishCompaction();
+        count();
         assertExact();
     }
 
