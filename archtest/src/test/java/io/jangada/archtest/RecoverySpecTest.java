@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,8 +36,10 @@ class RecoverySpecTest {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
     }
 
+    /** Only a change of the specification can change the result, so this is a command of its own: see CONTRIBUTING.md. */
     @ParameterizedTest
     @Tag("thorough")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
     @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
         "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
     void largerModelsAreSafe(String bounds) throws Exception {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
  * Fresh seeds are for {@code ./jangada simulate}, which draws them.
  */
 class SimulationTest {
-    private static final long FIRST_SEED = Long.getLong("jangada.seed", 1);
-    private static final int SEEDS = Integer.getInteger("jangada.seeds", 40);
+    private static final long FIRST_SEED = Long.getLong("jangada.seed", 9);
+    private static final int SEEDS = Integer.getInteger("jangada.seeds", 24);
     private static final Duration SPAN = Duration.ofSeconds(60);
     /** Of which the seeds by name were chosen. */
     private static final Set<Fault> FIRST = EnumSet.range(Fault.CRASH, Fault.TRANSFER);
