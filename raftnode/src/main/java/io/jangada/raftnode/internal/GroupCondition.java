@@ -57,6 +57,11 @@ public final class GroupCondition {
         return group.parts().host().writer().forcingNanos();
     }
 
+    /** Whether this member is lazy: see {@link LazyGroup}. */
+    public boolean isLazy() {
+        return group.parts().laziness().isLazy();
+    }
+
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
         return group.votingRight().state() == VotingRight.State.LOST_DATA;
