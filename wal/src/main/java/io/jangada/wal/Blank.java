@@ -15,17 +15,19 @@ record Blank(long word) {
     static final Blank FREE = new Blank(0x66726565L);
 
     /**
-     * Whether a part of a sector is blank.
+     * Whether a part of a segment is blank.
      *
      * @param at the start of the part in {@code buffer}; parts start and end at multiples of 8
      */
     boolean covers(ByteBuffer buffer, int at, int count) {
-        for (int i = 0; i < count; i += Long.BYTES) {
-            if (buffer.getLong(at + i) != word) {
-                return false;
-            }
+        if (count == 0) {
+            return true;
         }
-        return true;
+        // If each word equals the next one, all equal the first. The JDK compares ranges quickly
+        // even at a start, before it has compiled any loop of ours.
+        int rest = count - Long.BYTES;
+        return buffer.getLong(at) == word
+                && buffer.slice(at, rest).equals(buffer.slice(at + Long.BYTES, rest));
     }
 
     /** Creates {@code count} blank bytes, for a position in the file that is a multiple of 8. */

@@ -7,10 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads a segment through a moving window. The window only grows to hold a single record, whose
+ * Reads a segment through a moving window. The window only grows for a stride, or for a record whose
  * size is checked first. For one thread.
  */
 final class SegmentReader {
+    /** The step of a search through the blanks, which fill most of a last segment. */
+    private static final int STRIDE_BYTES = 64 * RecordFormat.SECTOR_BYTES;
+
     private final DiskFile file;
     private final Path path;
     private final Blank blank;
@@ -112,11 +115,19 @@ final class SegmentReader {
      * blank.
      */
     long contentEnd(long start) throws IOException {
-        long end = start;
-        for (long at = start; at < bytes; at = nextSector(at)) {
-            if (!sectorIsBlank(start, at)) {
-                end = Math.min(bytes, nextSector(at));
+        long end = contentEnd(start, bytes, STRIDE_BYTES);
+        return contentEnd(Math.max(start, end - STRIDE_BYTES), end, RecordFormat.SECTOR_BYTES);
+    }
+
+    /** Cuts [from, to) at the multiples of {@code step}, and returns the end of the last part that is not blank. */
+    private long contentEnd(long from, long to, int step) throws IOException {
+        long end = from;
+        for (long at = from; at < to;) {
+            long next = Math.min(to, (at / step + 1) * step);
+            if (!isBlank(at, (int) (next - at))) {
+                end = next;
             }
+            at = next;
         }
         return end;
     }

@@ -115,8 +115,9 @@ final class SegmentScan {
                 case Batch.Complete ignored -> {
                 }
                 case Batch.Damaged damaged -> {
-                    checkTorn(damaged);
-                    return reader.contentEnd(at) - at;
+                    long contentEnd = reader.contentEnd(at);
+                    checkTorn(damaged, contentEnd);
+                    return contentEnd - at;
                 }
             }
         }
@@ -226,11 +227,11 @@ final class SegmentScan {
     }
 
     /** Returns only if the damage must come from an incomplete write during a crash. */
-    private void checkTorn(Batch.Damaged damaged) throws IOException {
+    private void checkTorn(Batch.Damaged damaged, long contentEnd) throws IOException {
         long start = at;
         long commitAt = -1;
         long scanned = damaged.from();
-        while (scanned + RecordFormat.HEADER_BYTES <= reader.bytes()) {
+        while (scanned < contentEnd && scanned + RecordFormat.HEADER_BYTES <= reader.bytes()) {
             if (scanned % RecordFormat.SECTOR_BYTES == 0 && reader.sectorIsBlank(start, scanned)) {
                 scanned += RecordFormat.SECTOR_BYTES; // No header begins in a blank sector.
                 continue;
