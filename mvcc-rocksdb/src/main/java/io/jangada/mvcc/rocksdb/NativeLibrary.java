@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc.rocksdb;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
@@ -32,7 +33,8 @@ import org.rocksdb.util.Environment;
  * folder if the process is killed. This class uses its own folder there. Its name has the user and
  * the library's size, and only this user may access it; otherwise it is not used. Each start checks
  * the library's checksum, because after a crash of the machine the file may have the right size and
- * only half of its content.
+ * only half of its content. None of this is needed if a folder of {@code java.library.path} has the
+ * library, as in the distribution.
  */
 final class NativeLibrary {
     private static final Logger LOGGER = System.getLogger(NativeLibrary.class.getName());
@@ -62,7 +64,7 @@ final class NativeLibrary {
 
     private static void loadNow() {
         Optional<URL> packed = packed();
-        if (packed.isPresent()) {
+        if (packed.isPresent() && !isInstalled(System.getProperty("java.library.path", ""))) {
             try {
                 Path folder = unpacked(packed.get(), FILE,
                         Path.of(System.getProperty("java.io.tmpdir")));
@@ -74,6 +76,16 @@ final class NativeLibrary {
             }
         }
         RocksDB.loadLibrary();
+    }
+
+    /** Whether one of these folders has the library. RocksDB then loads it from there. */
+    static boolean isInstalled(String libraryPath) {
+        for (String folder : libraryPath.split(File.pathSeparator, -1)) {
+            if (!folder.isEmpty() && new File(folder, PACKED).isFile()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The packed library for this platform; empty if there is none. */

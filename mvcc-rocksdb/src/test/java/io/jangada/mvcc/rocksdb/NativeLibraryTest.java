@@ -4,6 +4,7 @@ package io.jangada.mvcc.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 
 final class NativeLibraryTest {
     private static final String NAME = "library.so";
@@ -30,6 +32,16 @@ final class NativeLibraryTest {
     @Test
     void isPackedForThisPlatform() {
         assertThat(NativeLibrary.packed()).isPresent();
+    }
+
+    @Test
+    void isInstalledOnlyIfAFolderOfTheLibraryPathHasIt() throws IOException {
+        String path = folder.resolve("other") + File.pathSeparator + folder;
+        assertThat(NativeLibrary.isInstalled(path)).isFalse();
+
+        Files.createFile(folder.resolve(Environment.getJniLibraryFileName("rocksdb")));
+
+        assertThat(NativeLibrary.isInstalled(path)).isTrue();
     }
 
     @Test
