@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -16,6 +17,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,6 +28,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * The TLS contexts for a member's connections. Before a handshake, but at most once a second, this
@@ -53,7 +58,7 @@ public final class TlsContexts {
      * A short time, so that hardly any connection resumes another one's session: the certificates
      * of each connection should be checked.
      */
-    private static final long SESSION_SECONDS = 1;
+    private static final int SESSION_SECONDS = 1;
     private static final String HTTP2 = "h2";
     private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
     private static final long LOOK_MILLIS = 1_000;
@@ -227,7 +232,7 @@ public final class TlsContexts {
             Contexts loaded = new Contexts(acceptor(material), dialer(material));
             certificates = material.known(tls);
             return loaded;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             // The TLS library throws many kinds of exceptions for an unsuitable key or certificate.
             throw new TlsFileException(tls.certificateFile(), "cannot be used for TLS: "
                     + e.getMessage(), e);
@@ -242,20 +247,34 @@ public final class TlsContexts {
         }
     }
 
-    private SslContext acceptor(TlsMaterial material) throws IOException {
-        var builder = narrowed(SslContextBuilder.forServer(new OneKey(material.acceptor())),
-                tls.options().applicationProtocols());
-        return tls.trust().provesDialers()
-                ? builder.clientAuth(ClientAuth.REQUIRE)
-                        .trustManager(NamedTrustManager.of(tls, material, clock)).build()
-                // Without a trust manager, the JDK would read its own authorities.
-                : builder.trustManager(NamedTrustManager.of(List.of())).build();
+    /*
+     * Avoids Netty's builder. Its first context for a server parses a test key, and for that it sets
+     * up all of Bouncy Castle, which takes about as long as the rest of a server's start (Netty:
+     * JdkSslServerContext.checkIfWrappingTrustManagerIsSupported).
+     */
+    private SslContext acceptor(TlsMaterial material) throws GeneralSecurityException {
+        boolean provesDialers = tls.trust().provesDialers();
+        // Without a trust manager, the JDK would read its own authorities.
+        TrustManager trust = provesDialers
+                ? NamedTrustManager.of(tls, material, clock)
+                : NamedTrustManager.of(List.of());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[]{new OneKey(material.acceptor())}, new TrustManager[]{trust},
+                null);
+        context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
+        return new JdkSslContext(context, false, ciphers(), SupportedCipherSuiteFilter.INSTANCE,
+                negotiating(tls.options().applicationProtocols()),
+                provesDialers ? ClientAuth.REQUIRE : ClientAuth.NONE,
+                tls.options().versions().toArray(new String[0]), false);
     }
 
     private SslContext dialer(TlsMaterial material) throws IOException {
         List<String> spoken = tls.options().applicationProtocols();
-        var builder = narrowed(SslContextBuilder.forClient(),
-                spoken.contains(HTTP2) ? List.of(HTTP2) : spoken);
+        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
+                .protocols(tls.options().versions())
+                .ciphers(ciphers(), SupportedCipherSuiteFilter.INSTANCE)
+                .sessionTimeout(SESSION_SECONDS).applicationProtocolConfig(
+                        negotiating(spoken.contains(HTTP2) ? List.of(HTTP2) : spoken));
         if (tls.trust() instanceof PeerTrust.Anyone) {
             return builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .endpointIdentificationAlgorithm("").build();
@@ -266,21 +285,20 @@ public final class TlsContexts {
         return builder.trustManager(NamedTrustManager.of(tls, material, clock)).build();
     }
 
-    private SslContextBuilder narrowed(SslContextBuilder builder, List<String> spoken) {
+    private List<String> ciphers() {
         TlsOptions options = tls.options();
         var ciphers = new ArrayList<>(
                 options.cipherSuites().isEmpty() ? CIPHERS_OF_1_2 : options.cipherSuites());
         if (options.versions().contains("TLSv1.3")) {
             ciphers.addAll(CIPHERS_OF_1_3);
         }
-        builder.sslProvider(SslProvider.JDK).protocols(options.versions())
-                .ciphers(ciphers, SupportedCipherSuiteFilter.INSTANCE)
-                .sessionTimeout(SESSION_SECONDS);
-        if (!spoken.isEmpty()) {
-            builder.applicationProtocolConfig(new ApplicationProtocolConfig(Protocol.ALPN,
-                    SelectorFailureBehavior.NO_ADVERTISE, SelectedListenerFailureBehavior.ACCEPT,
-                    spoken));
-        }
-        return builder;
+        return ciphers;
+    }
+
+    private static ApplicationProtocolConfig negotiating(List<String> spoken) {
+        return spoken.isEmpty()
+                ? ApplicationProtocolConfig.DISABLED
+                : new ApplicationProtocolConfig(Protocol.ALPN, SelectorFailureBehavior.NO_ADVERTISE,
+                        SelectedListenerFailureBehavior.ACCEPT, spoken);
     }
 }
