@@ -23,6 +23,7 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -65,6 +66,14 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
+    /** Starts a member as the command does, so that a training records the same classes. The caller closes the member. */
+    static EtcdServer startForTraining(List<String> arguments)
+            throws FlagSyntaxException, ConfigException, StartException {
+        ServerCommand command = new ServerCommand();
+        command.start(FlagValues.of(FlagArguments.parse(arguments), Map.of()));
+        return Objects.requireNonNull(command.server);
+    }
+
     @Override
     public Integer call() throws ConfigException, StartException, InterruptedException {
         FlagArguments parsed;
@@ -94,6 +103,30 @@ final class ServerCommand implements Callable<Integer> {
 
     private int run(FlagValues flags)
             throws ConfigException, StartException, InterruptedException {
+        Setup setup = start(flags);
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+        OldGeneration.collectWhenDoubled();
+        Restarts restarts = new Restarts(System::nanoTime);
+        while (true) {
+            try {
+                Objects.requireNonNull(server).stopped().get();
+                return 0;
+            } catch (ExecutionException e) {
+                Throwable why = e.getCause() == null ? e : e.getCause();
+                if (!(why instanceof RebuildNeededException
+                        || why instanceof DiskFailedException)) {
+                    failed = true;
+                    throw new IllegalStateException("the member stopped: " + why.getMessage(),
+                            why);
+                }
+                server = startAgain(setup.config(), setup.options(), restarts);
+            }
+        }
+    }
+
+    private record Setup(ServerConfig config, ServerOptions options) {}
+
+    private Setup start(FlagValues flags) throws ConfigException, StartException {
         LogFlags log = LogFlags.of(flags);
         ServerConfig config = ServerFlags.config(flags);
         ServerOptions options = ServerOptions.of(flags);
@@ -110,24 +143,7 @@ final class ServerCommand implements Callable<Integer> {
         server = started(config, options);
         logStart(config);
         SizesLine.log(config);
-        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
-        OldGeneration.collectWhenDoubled();
-        Restarts restarts = new Restarts(System::nanoTime);
-        while (true) {
-            try {
-                Objects.requireNonNull(server).stopped().get();
-                return 0;
-            } catch (ExecutionException e) {
-                Throwable why = e.getCause() == null ? e : e.getCause();
-                if (!(why instanceof RebuildNeededException
-                        || why instanceof DiskFailedException)) {
-                    failed = true;
-                    throw new IllegalStateException("the member stopped: " + why.getMessage(),
-                            why);
-                }
-                server = startAgain(config, options, restarts);
-            }
-        }
+        return new Setup(config, options);
     }
 
     /* The settings have the names of their flags, as in etcd's first log line. None of them is a secret. */

@@ -1,18 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import io.jangada.cli.log.Logging;
 import io.jangada.server.EtcdServer;
-import io.jangada.server.config.FlagArguments;
-import io.jangada.server.config.FlagValues;
-import io.jangada.server.config.ServerFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -34,7 +29,6 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Logging.configure("info", "json");
         OldGeneration.collectWhenDoubled(); // A server needs its classes, too.
         Path folder = Files.createTempDirectory("jangada-train");
         try {
@@ -47,11 +41,13 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private void train(Path folder) throws Exception {
-        List<String> plain = cluster(folder, DemoPorts.any(), UnaryOperator.identity());
+        List<DemoMember.Address> trio = DemoPorts.any();
+        List<String> plain = cluster(folder, trio, UnaryOperator.identity());
         List<DemoMember.Address> pair = DemoPorts.any().subList(0, 2);
         Path tlsFolder = folder.resolve("tls");
         String tls = cluster(tlsFolder, pair, TrainCommand::withTls).getFirst();
         load(plain, tls);
+        restartFirst(DemoMember.flags(folder, trio.getFirst(), trio));
         clientCommands(plain, "https://" + tls,
                 tlsFolder.resolve(pair.getFirst().name()).resolve("fixtures").resolve("client"));
     }
@@ -60,14 +56,20 @@ final class TrainCommand implements Callable<Integer> {
     private List<String> cluster(Path folder, List<DemoMember.Address> addresses,
             UnaryOperator<List<String>> flags) throws Exception {
         for (DemoMember.Address address : addresses) {
-            servers.add(EtcdServer.start(ServerFlags.config(FlagValues.of(
-                    FlagArguments.parse(flags.apply(DemoMember.flags(folder, address, addresses))),
-                    Map.of()))));
+            servers.add(ServerCommand
+                    .startForTraining(flags.apply(DemoMember.flags(folder, address, addresses))));
         }
         for (EtcdServer server : servers) {
             server.ready().get(5, TimeUnit.MINUTES);
         }
         return addresses.stream().map(DemoMember.Address::clientEndpoint).toList();
+    }
+
+    /* Only a restart reads a log and a database. */
+    private void restartFirst(List<String> flags) throws Exception {
+        servers.getFirst().close();
+        servers.set(0, ServerCommand.startForTraining(flags));
+        servers.getFirst().ready().get(5, TimeUnit.MINUTES);
     }
 
     private static List<String> withTls(List<String> flags) {
