@@ -26,7 +26,7 @@ final class SizesLine {
                 EntryMemory.ofProcess() >> 20, config.limits().responseBytesMax() >> 20,
                 sizes.processors(), sizes.clientLoops(), sizes.readers(),
                 sizes.databaseThreads());
-        if (sizes.heapBytes() > sizes.memoryBytes() * 7 / 8) {
+        if (sizes.isHeapTooLarge()) {
             LOGGER.warn("the heap leaves too little memory, and the system may kill this member:"
                     + " remove the heap's size from the JVM's options, or raise the memory's limit");
         }

@@ -31,6 +31,11 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
                 java.availableProcessors());
     }
 
+    /** Whether the heap leaves too little of the memory for the rest of the process. Only a heap that the user has sized does. */
+    public boolean isHeapTooLarge() {
+        return heapBytes > memoryBytes / 8 * 7;
+    }
+
     /** The number of loops for the clients' connections. Two processors are busy enough with one, beside the member's other loops. */
     public int clientLoops() {
         return processors <= 2 ? 1 : threads();

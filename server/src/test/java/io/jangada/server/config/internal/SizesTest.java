@@ -41,6 +41,12 @@ class SizesTest {
     }
 
     @Test
+    void heapThatFillsTheMemoryIsTooLarge() {
+        assertThat(new Sizes(1024 << 20, 1000 << 20, 2).isHeapTooLarge()).isTrue();
+        assertThat(new Sizes(1280 << 20, 1024 << 20, 2).isHeapTooLarge()).isFalse();
+    }
+
+    @Test
     void memberInAnotherProgramHasTheUsualDatabase() {
         assertThat(new Sizes(Sizes.ofProcess().memoryBytes(), 128 << 20, 2).database())
                 .isEqualTo(RocksLimits.DEFAULT);
