@@ -32,13 +32,17 @@ class ProbeIT {
     void probeLoadsFewClassesAndNearlyAllAreRecorded() throws Exception {
         try (var server = new ServerHere(folder.resolve("data"))) {
             for (String call : List.of("endpoint health", "put k v", "get k")) {
-                List<String> classes = loadedBy(server, call);
+                List<String> log = classLog(server, call);
+                List<String> classes = log.stream().filter(line -> line.contains(" source: "))
+                        .toList();
 
                 assertThat(classes).as(call).hasSizeLessThan(CLASSES_MAX)
                         .noneMatch(line -> line.contains("picocli.CommandLine$Model"))
                         .noneMatch(line -> line.contains("sun.security.ssl.SSLEngineImpl"));
                 assertThat(classes).as(call).filteredOn(line -> !line.contains("shared objects"))
                         .hasSizeLessThan(UNRECORDED_MAX);
+                assertThat(log).as(call).filteredOn(line -> line.contains(" Initializing 'java/"))
+                        .isNotEmpty().noneMatch(line -> line.contains("'java/math/BigDecimal'"));
             }
         }
     }
@@ -53,13 +57,14 @@ class ProbeIT {
         assertThat(Program.jangada(words)).isEqualTo(Program.here(words));
     }
 
-    private List<String> loadedBy(ServerHere server, String call) throws IOException {
+    private List<String> classLog(ServerHere server, String call) throws IOException {
         Path log = folder.resolve(call.replace(' ', '-'));
         var command = new ArrayList<>(List.of(Program.path(), "etcdctl", "--command-timeout=60s",
                 "--endpoints", server.endpoint()));
         command.addAll(List.of(call.split(" ")));
         Program.Result result = Program
-                .run(Map.of("JANGADA_JAVA_OPTS", "-Xlog:class+load:file=" + log), command);
+                .run(Map.of("JANGADA_JAVA_OPTS", "-Xlog:class+load,class+init:file=" + log),
+                        command);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return Files.readAllLines(log);
     }
