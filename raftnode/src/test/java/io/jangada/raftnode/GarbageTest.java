@@ -71,7 +71,7 @@ class GarbageTest {
         }
         await(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
         leader = nodes.stream().filter(node -> node.status().isLeader()).findAny().orElseThrow();
-        replicate(4 * IN_FLIGHT); // This loads the classes.
+        replicate(IN_FLIGHT, 4 * IN_FLIGHT); // This loads the classes.
     }
 
     @AfterEach
@@ -91,7 +91,7 @@ class GarbageTest {
         int count = 16 * IN_FLIGHT;
         long before = THREADS.getCurrentThreadAllocatedBytes() - encodedBytes;
 
-        replicate(count);
+        replicate(IN_FLIGHT, count);
 
         long bytes = THREADS.getCurrentThreadAllocatedBytes() - encodedBytes - before;
         assertThat(bytes / count).isLessThan(2_050);
@@ -102,17 +102,26 @@ class GarbageTest {
         appendCount = 0;
         long begunNanos = loops.clock().nanos();
 
-        replicate(5 * IN_FLIGHT);
+        replicate(IN_FLIGHT, 5 * IN_FLIGHT);
 
         assertThat(appendCount).as("five rounds, two followers").isEqualTo(10);
         assertThat(loops.clock().nanos()).as("none waits for a tick").isEqualTo(begunNanos);
     }
 
+    @Test
+    void proposalsFromALargeBatchLeaveBeforeItsLastCallback() {
+        appendCount = 0;
+
+        replicate(300, 600);
+
+        assertThat(appendCount).as("300, 256 and 44 proposals, two followers").isEqualTo(6);
+    }
+
     /** Makes {@code count} proposals. After the first ones, each result's callback makes the next. */
-    private void replicate(int count) {
+    private void replicate(int inFlight, int count) {
         unproposedCount = count;
         appliedCount = 0;
-        for (int i = 0; i < IN_FLIGHT; i++) {
+        for (int i = 0; i < inFlight; i++) {
             propose();
         }
         await(() -> appliedCount == count);
