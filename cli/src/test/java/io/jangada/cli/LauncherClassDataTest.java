@@ -42,6 +42,14 @@ class LauncherClassDataTest {
     }
 
     @Test
+    void memberCompilesTheJdkLateButItsTrainingDoesNot() {
+        String late = "-XX:CompileCommand=CompileThresholdScaling,java*::*,8.0";
+
+        assertThat(launcher.options("etcd")).contains(late);
+        assertThat(launcher.options("jangada", "train")).doesNotContain(late);
+    }
+
+    @Test
     void memberFindsDamageThatLeftTheFilesTime() throws IOException {
         launcher.options("jangada", "train");
         Path file = launcher.file("lib/server-25.aot");
