@@ -21,11 +21,11 @@ is_probe() {
   [[ $words == " get" || $words == " put" || $words == " endpoint health" ]]
 }
 
-# Succeeds if a flag, a variable or an endpoint may ask for TLS. Endpoints from the DNS may do so, too.
+# Succeeds if a flag, a variable or an endpoint may ask for TLS. Endpoints from the DNS or from the list of members may do so, too.
 may_use_tls() {
   local variable
   case " $* ${ETCDCTL_ENDPOINTS:-} ${JANGADA_ENDPOINTS:-}" in
-    *https:* | *unixs:* | *" --cacert"* | *" --cert"* | *" --insecure-"* | *" --discovery-"* | *" -d"*) return 0 ;;
+    *https:* | *unixs:* | *" --cacert"* | *" --cert"* | *" --insecure-"* | *" --discovery-"* | *" -d"* | *" --cluster"*) return 0 ;;
   esac
   for variable in {ETCDCTL,JANGADA}_{CACERT,CERT,INSECURE_TRANSPORT,DISCOVERY_SRV}; do
     [ -z "${!variable:-}" ] || return 0

@@ -31,6 +31,7 @@ class LauncherProbeTest {
         "etcdctl endpoint status", "etcdctl lock get", "etcdctl --cacert=ca.pem get k",
         "etcdctl get k --cert c --key k", "etcdctl get k --endpoints=https://a:1",
         "etcdctl --endpoints unixs://a get k", "etcdctl --insecure-transport=false get k",
+        "etcdctl endpoint health --cluster",
         "etcdctl -d example.com get k", "etcdctl get k --discovery-srv=example.com"})
     void otherCallHasAllJars(String call) {
         assertThat(command(call)).contains("bcpkix").doesNotContain("probe-25.aot");

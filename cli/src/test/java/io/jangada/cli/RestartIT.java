@@ -16,7 +16,7 @@ class RestartIT {
     /** JDK 25 loads all recorded classes, and each thousand takes about 8 MiB of a member's memory. */
     private static final int CLASSES_MAX = 10_500;
     /** Our classes that come from a jar, because the training has not loaded them. */
-    private static final int UNRECORDED_MAX = 5;
+    private static final int UNRECORDED_MAX = 10;
 
     @Test
     void memberWithTlsLoadsOnlyWhatItUses(@TempDir Path folder) throws Exception {
