@@ -4,9 +4,16 @@ package io.jangada.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.PutResponse;
 import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.server.config.CorruptionConfig;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +30,24 @@ final class LazyClusterTest {
             GroupCondition read = GroupCondition
                     .of(members.server(1).member().orElseThrow().node()::addObserver);
             while (!read.isLazy()) {
-                members.put(0, KEY, KEY);
+                putMany(members.channel(0));
             }
 
             assertThat(members.get(1, KEY)).isEqualTo(KEY);
 
             assertThat(read.isLazy()).isFalse();
+        }
+    }
+
+    /** At the same time, so that even a slow machine commits enough of them. */
+    private static void putMany(ManagedChannel channel) throws Exception {
+        PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
+        List<Future<PutResponse>> answers = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            answers.add(KVGrpc.newFutureStub(channel).withWaitForReady().put(put));
+        }
+        for (Future<PutResponse> answer : answers) {
+            answer.get();
         }
     }
 }
