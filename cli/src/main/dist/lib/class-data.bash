@@ -8,7 +8,7 @@
 use_class_data() {
   local archive
   name_archive "$1"
-  if user_has class-data || ! is_sealed "$1"; then return; fi
+  if user_has class-data || ! is_sealed; then return; fi
   # A file for other jars or options is left alone by the JVM, and nobody is told.
   options+=(-Xlog:disable -Xlog:all=error:stderr)
   if [[ $archive == *.aot ]]; then
@@ -41,7 +41,6 @@ record_class_data() {
   fi
   sum=$(cksum <"$part")
   printf '%s\n%s\n' "$sum" "$java_build" >"$part.seal"
-  touch -r "$part" "$part.seal"
   rm -f "$archive.seal"
   mv -f "$part" "$archive"
   mv -f "$part.seal" "$archive.seal"
@@ -55,12 +54,10 @@ name_archive() {
   if [ "$java_version" -ge 25 ]; then archive=${archive%.jsa}.aot; fi
 }
 
-# A member always computes the checksum. A client command saves that time unless the file was written after its seal, or copied.
 is_sealed() {
   local seal=$archive.seal text=""
   [[ -r $archive && -r $seal ]] || return 1
   read -r -d '' text <"$seal" || true
   [ "${text#*$'\n'}" = "$java_build" ] || return 1
-  if [[ $1 != server && ! $archive -nt $seal && ! $archive -ot $seal ]]; then return 0; fi
   [ "$(cksum <"$archive" 2>/dev/null)" = "${text%%$'\n'*}" ]
 }

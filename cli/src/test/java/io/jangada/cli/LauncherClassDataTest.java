@@ -49,25 +49,18 @@ class LauncherClassDataTest {
         assertThat(launcher.options("jangada", "train")).doesNotContain(late);
     }
 
-    @Test
-    void memberFindsDamageThatLeftTheFilesTime() throws IOException {
-        launcher.options("jangada", "train");
-        Path file = launcher.file("lib/server-25.aot");
+    @ParameterizedTest
+    @CsvSource({"train, etcd, lib/server-25.aot", "train-client, etcdctl, lib/client-25.aot"})
+    void damageThatLeftTheFilesTimeIsFound(String training, String program, String name)
+            throws IOException {
+        launcher.options("jangada", training);
+        Path file = launcher.file(name);
         FileTime time = Files.getLastModifiedTime(file);
 
         Files.writeString(file, Files.readString(file).replace('c', 'b'));
         Files.setLastModifiedTime(file, time);
 
-        assertThat(usesClassData("etcd")).isFalse();
-    }
-
-    @Test
-    void clientCommandComputesNoChecksumOfAnUntouchedFile() {
-        launcher.options("jangada", "train-client");
-
-        launcher.tool("cksum", "exit 1");
-
-        assertThat(usesClassData("etcdctl")).isTrue();
+        assertThat(usesClassData(program)).isFalse();
     }
 
     @Test
