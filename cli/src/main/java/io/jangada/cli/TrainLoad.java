@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcd.KVGrpc;
@@ -21,6 +22,8 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The load under which the members' JVM records its profiles: every frequent request, from many clients and from one, at the leader and at
@@ -31,6 +34,7 @@ import java.util.List;
  * Tier2ProfileDelayFactor). And if a request takes a branch that the profile lacks, the JVM compiles the method again.
  */
 final class TrainLoad {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TrainLoad.class);
     /** Ends the load on a slow machine. */
     private static final int ROUNDS_MAX = 5;
     /** The calls of one kind in a round, where a single client makes them. */
@@ -46,14 +50,18 @@ final class TrainLoad {
 
     /** The arguments are the endpoints of a cluster, an endpoint with TLS, and the number of plain puts after which the load ends. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Logging.configure("error", "json");
+        Logging.configure("warn", "json");
         List<String> endpoints = List.of(arguments[0].split(",", -1));
         int puts = Integer.parseInt(arguments[2]);
         try (var etcd = new EtcdClient(endpoints, TIMEOUT_MILLIS)) {
             long answered = send(etcd, Operation.PUT, 1); // Nobody has read yet, so the members become lazy.
             withTls(arguments[1]);
             for (int round = 0; round < ROUNDS_MAX && answered < puts; round++) {
-                withJson(endpoints);
+                try {
+                    withJson(endpoints);
+                } catch (IOException failed) {
+                    goOnWithout("JSON", failed);
+                }
                 send(etcd, Operation.MIXED, 64);
                 send(etcd, Operation.TXN, 64);
                 send(etcd, Operation.WATCH, 4);
@@ -62,6 +70,12 @@ final class TrainLoad {
                 answered += send(etcd, Operation.PUT, 1);
             }
         }
+    }
+
+    /* The recording JVM is slow, so its members may lose their leader. That makes the profiles a little worse, and nothing else. */
+    private static void goOnWithout(String calls, Exception failure) {
+        LOGGER.warn("the training goes on without some calls kind={} reason={}", calls,
+                failure.getMessage());
     }
 
     private static void withTls(String endpoint) throws IOException {
@@ -74,6 +88,8 @@ final class TrainLoad {
                 KVGrpc.newBlockingStub(channel).put(
                         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
             }
+        } catch (StatusRuntimeException failed) {
+            goOnWithout("TLS", failed);
         } finally {
             channel.shutdownNow();
         }
