@@ -209,7 +209,7 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void logsAreReadBackAndRewrittenWhileMachinesCrash() {
-        assertThat(marks(EnumSet.of(Fault.CRASH), 1, 10)).contains("entries read back",
+        assertThat(marks(EnumSet.of(Fault.CRASH), 1, 30)).contains("entries read back",
                 "log rewritten", "crash in a rewrite", "second group fails");
     }
 
