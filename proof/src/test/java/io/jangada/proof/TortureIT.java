@@ -55,11 +55,19 @@ class TortureIT {
                 """.formatted(System.getProperty("jangada.server")));
         Files.setPosixFilePermissions(server, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path picture = folder.resolve("picture.html");
-        Ended ended = torture(folder, "--server", server.toString(), "--faults", "kill-all",
-                "--seed", "2", "--time", "30s", "--html", picture.toString());
+        Ended ended = killAll(folder.resolve("short"), server, "30s", picture);
+        if (ended.code == 0) { // On a busy machine, the members may have had no time to take a write that they could lose.
+            ended = killAll(folder.resolve("long"), server, "120s", picture);
+        }
         assertThat(ended.output).contains("violated: ");
         assertThat(ended.code).as(ended.output).isEqualTo(1);
         assertThat(picture).content().contains("<html");
+    }
+
+    private static Ended killAll(Path folder, Path server, String time, Path picture)
+            throws IOException, InterruptedException {
+        return torture(Files.createDirectory(folder), "--server", server.toString(), "--faults",
+                "kill-all", "--seed", "2", "--time", time, "--html", picture.toString());
     }
 
     @Test
@@ -79,7 +87,7 @@ class TortureIT {
         Path output = folder.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        builder.environment().putAll(Map.of("JANGADA_JAVA_OPTS", "-Xmx512m"));
+        builder.environment().putAll(Map.of("JANGADA_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1"));
         Process process = builder.start();
         if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
             process.destroy();

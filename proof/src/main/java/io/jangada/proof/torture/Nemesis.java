@@ -29,7 +29,8 @@ final class Nemesis {
     private static final int FAULT_MILLIS_MAX = 5_000;
     /** After one of this many faults, the next one does not wait for recovery. */
     private static final int SKIPPED_RECOVERY_ONE_IN = 5;
-    private static final long RECOVERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+    /** On an overloaded machine, three members may need over 20 s to start. */
+    private static final long RECOVERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     private static final int LOOK_MILLIS = 100;
 
     private final Cluster cluster;
