@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. */
+/**
+ * TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. Only a change of the specification can change the results,
+ * so the long checks are a command of their own: see CONTRIBUTING.md.
+ */
 class RecoverySpecTest {
     private static final String HOLDS = "No error has been found";
 
@@ -36,7 +39,6 @@ class RecoverySpecTest {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
     }
 
-    /** Only a change of the specification can change the result, so this is a command of its own: see CONTRIBUTING.md. */
     @ParameterizedTest
     @Tag("thorough")
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
@@ -49,6 +51,7 @@ class RecoverySpecTest {
     /** Each of these models is a part of one that holds with all guards. */
     @ParameterizedTest
     @Tag("thorough")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
     @CsvSource(delimiter = ';', textBlock = """
             ask;      ChangesMax = 0;                                               OneLeaderATerm
             record;   FaultsMax = 2, ChangesMax = 0;                                OneLeaderATerm
@@ -75,6 +78,7 @@ class RecoverySpecTest {
     /** One of two voters becomes a learner while it has the longer log (etcd-io/etcd#12359). */
     @Test
     @Tag("thorough")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
     void withoutTellingWhatIsCommittedNobodyLeads() throws Exception {
         String model = with(model("Liveness.cfg"), "Members = {a,b}, Commands = TRUE");
         assertThat(check(model)).contains(HOLDS);

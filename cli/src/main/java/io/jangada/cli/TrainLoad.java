@@ -54,8 +54,9 @@ final class TrainLoad {
         List<String> endpoints = List.of(arguments[0].split(",", -1));
         int puts = Integer.parseInt(arguments[2]);
         try (var etcd = new EtcdClient(endpoints, TIMEOUT_MILLIS)) {
-            long answered = send(etcd, Operation.PUT, 1); // Nobody has read yet, so the members become lazy.
+            send(etcd, Operation.PUT, 1); // Nobody has read yet, so the members become lazy.
             withTls(arguments[1]);
+            long answered = 0;
             for (int round = 0; round < ROUNDS_MAX && answered < puts; round++) {
                 try {
                     withJson(endpoints);

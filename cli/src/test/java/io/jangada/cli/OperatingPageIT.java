@@ -104,6 +104,7 @@ class OperatingPageIT {
                 "target/jangada-0.1.0-SNAPSHOT.tar.gz")).toAbsolutePath();
         String name = String.valueOf(archive.getFileName());
         Machine machine = machine(1).variable("PATH", "/usr/bin:/bin")
+                .variable("JANGADA_PUTS", "1") // One round of the training's load is enough here.
                 .with("VERSION", name.replaceAll("^jangada-|\\.tar\\.gz$", ""));
         Files.createSymbolicLink(machine.root().resolve(name), archive);
 
