@@ -35,10 +35,6 @@ server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # A later run optimizes early what the training has optimized. So the training optimizes sooner, also while its compiler is behind.
 training_options=(-XX:Tier4InvocationThreshold=1200 -XX:Tier4MinInvocationThreshold=200 -XX:Tier4CompileThreshold=4000)
 training_options+=(-XX:Tier4LoadFeedback=0 -XX:Tier3DelayOn=10000 -XX:Tier3DelayOff=10000 -XX:TieredCompileTaskTimeout=60000)
-# A start runs much code of the JDK some hundred times, and loops through jars, and then never again. These options keep it from the
-# compilers. Requests call the JDK's methods far more often. The training goes without them, so that it records those methods.
-start_options=(-XX:Tier0BackedgeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=18 -XX:CompileCommand=quiet)
-start_options+=("-XX:CompileCommand=CompileThresholdScaling,"{java,jdk,sun}"*::*,8.0")
 # A client command or a demo is over before better code than the quick compiler's has paid for itself.
 client_options=(-XX:TieredStopAtLevel=1)
 if [ "$java_version" -ge 24 ]; then

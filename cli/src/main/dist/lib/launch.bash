@@ -54,7 +54,6 @@ elif [[ $command == train* ]]; then
   exit
 fi
 use_class_data "$recorded"
-if [[ $command == server && $java_version -ge 25 ]]; then options+=("${start_options[@]}"); fi
 # Signals that end a JVM, and that etcd passes over: the JVM takes them for ignored from this shell. So would the programs that
 # client commands run.
 if [ "$command" = server ]; then

@@ -41,14 +41,6 @@ class LauncherClassDataTest {
         assertThat(usesClassData(program)).as("a copy has another time").isTrue();
     }
 
-    @Test
-    void memberCompilesTheJdkLateButItsTrainingDoesNot() {
-        String late = "-XX:CompileCommand=CompileThresholdScaling,java*::*,8.0";
-
-        assertThat(launcher.options("etcd")).contains(late);
-        assertThat(launcher.options("jangada", "train")).doesNotContain(late);
-    }
-
     @ParameterizedTest
     @CsvSource({"train, etcd, lib/server-25.aot", "train-client, etcdctl, lib/client-25.aot"})
     void damageThatLeftTheFilesTimeIsFound(String training, String program, String name)
