@@ -32,9 +32,6 @@ options=(
 server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
-# A later run optimizes early what the training has optimized. So the training optimizes sooner, also while its compiler is behind.
-training_options=(-XX:Tier4InvocationThreshold=1200 -XX:Tier4MinInvocationThreshold=200 -XX:Tier4CompileThreshold=4000)
-training_options+=(-XX:Tier4LoadFeedback=0 -XX:Tier3DelayOn=10000 -XX:Tier3DelayOff=10000 -XX:TieredCompileTaskTimeout=60000)
 # A client command or a demo is over before better code than the quick compiler's has paid for itself.
 client_options=(-XX:TieredStopAtLevel=1)
 if [ "$java_version" -ge 24 ]; then

@@ -49,7 +49,6 @@ if [ "$command" = train-probe ]; then
   record_class_data "$recorded" io.jangada.cli.TrainProbe
   exit
 elif [[ $command == train* ]]; then
-  options+=("${training_options[@]}")
   record_class_data "$recorded" io.jangada.cli.Main "$@"
   exit
 fi
