@@ -87,7 +87,8 @@ class TortureIT {
         Path output = folder.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        builder.environment().putAll(Map.of("JANGADA_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1"));
+        builder.environment()
+                .putAll(Map.of("JANGADA_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1"));
         Process process = builder.start();
         if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
             process.destroy();
