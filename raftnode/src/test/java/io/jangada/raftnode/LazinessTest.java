@@ -4,6 +4,7 @@ package io.jangada.raftnode;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.internal.LazyGroup;
 import java.io.IOException;
@@ -27,10 +28,14 @@ class LazinessTest {
     private long follower;
     private long other;
 
-    /** Each test begins just after a tick. */
     @BeforeEach
-    void makeAllLazy() throws IOException {
-        cluster = Cluster.of(3);
+    void start() throws IOException {
+        makeAllLazy(Cluster.of(3));
+    }
+
+    /** Ends just after a tick. */
+    private void makeAllLazy(Cluster started) {
+        cluster = started;
         leader = cluster.awaitLeader();
         follower = leader % 3 + 1;
         other = follower % 3 + 1;
@@ -41,6 +46,7 @@ class LazinessTest {
             group.lazy(true);
             groups.put(id, group);
         }
+        sent.clear();
         cluster.overhears = sent::add;
         cluster.await(() -> sent.stream().anyMatch(Message.Heartbeat.class::isInstance), "a tick");
         cluster.loops.runFor(PAUSE);
@@ -117,6 +123,48 @@ class LazinessTest {
             assertThat(applied(member)).isEqualTo(3);
         }
         assertThat(cluster.loops.clock().nanos()).isEqualTo(begun);
+    }
+
+    /** No heartbeat confirms such a read, so none tells the follower of the commit. */
+    @Test
+    void aLeaseReadDoesNotWaitForATick() throws IOException {
+        makeAllLazy(Cluster.of(3, group -> group.readOnly(ReadOnlyMode.LEASE)));
+        propose(leader, "line", 3);
+        var read = cluster.node(follower).readIndex();
+        cluster.loops.runFor(PAUSE);
+        assertThat(read).isCompletedWithValueMatching(ReadResult.Ready.class::isInstance);
+        assertThat(applied(follower)).isEqualTo(3);
+    }
+
+    @Test
+    void anEntryIsAppliedAtOnceIfAReadAlreadyWaitsForIt() {
+        var read = cluster.node(follower)
+                .read(Consistency.atLeast(cluster.node(leader).status().applied() + 1));
+        cluster.loops.runFor(PAUSE);
+        propose(leader, "line", 2); // The second append tells of the first commit.
+        assertThat(read).isCompletedWithValueMatching(ReadResult.Ready.class::isInstance);
+    }
+
+    @Test
+    void aProbeAfterALostAcknowledgementDoesNotWait() {
+        cluster.loses = parcel -> parcel.message()
+                .filter(Message.AppendResponse.class::isInstance).isPresent();
+        var result = cluster.node(leader).propose(Journal.line("line"));
+        cluster.loops.runFor(PAUSE);
+        assertThat(result).isNotDone();
+        cluster.loses = parcel -> false;
+        cluster.loops.runFor(TICK);
+        assertThat(result).isCompletedWithValueMatching(ProposalResult.Applied.class::isInstance);
+    }
+
+    @Test
+    void aFutureLeaderLearnsTheCommitBeforeItIsToldToCampaign() {
+        propose(leader, "line", 3);
+        long commit = cluster.node(leader).status().commit();
+        cluster.result(cluster.node(leader).transferLeadership(follower));
+        assertThat(sent.stream().takeWhile(message -> !(message instanceof Message.TimeoutNow)))
+                .anyMatch(message -> message instanceof Message.AppendRequest append
+                        && append.to() == follower && append.commit() == commit);
     }
 
     @Test
