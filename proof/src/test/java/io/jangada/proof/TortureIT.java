@@ -56,7 +56,8 @@ class TortureIT {
         Files.setPosixFilePermissions(server, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path picture = folder.resolve("picture.html");
         Ended ended = killAll(folder.resolve("short"), server, "30s", picture);
-        if (ended.code == 0) { // On a busy machine, the members may have had no time to take a write that they could lose.
+        // Only the second kill loses data. On a busy machine, the members may need the whole run to recover from the first.
+        if (ended.output.contains(" kill-all 1\n")) {
             ended = killAll(folder.resolve("long"), server, "120s", picture);
         }
         assertThat(ended.output).contains("violated: ");
