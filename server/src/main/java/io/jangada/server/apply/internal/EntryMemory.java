@@ -3,6 +3,7 @@ package io.jangada.server.apply.internal;
 
 import io.jangada.api.membership.Member;
 import io.jangada.server.apply.Allowance;
+import io.jangada.server.config.internal.Sizes;
 import java.util.List;
 
 /**
@@ -15,8 +16,6 @@ public final class EntryMemory {
      * change it, raise the version of the state.
      */
     public static final long UNPUBLISHED_BYTES = 32L << 20;
-    /** The part of the heap that the store's cache, the old values of events and the program itself take, whatever its size. */
-    private static final long FIXED_BYTES = 48L << 20;
 
     private EntryMemory() {}
 
@@ -24,7 +23,7 @@ public final class EntryMemory {
     public static long ofProcess() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         return Math.min(Allowance.ENTRY_BYTES_MAX,
-                Math.max(heapBytes / 8, (heapBytes - FIXED_BYTES) / 2));
+                Math.max(heapBytes / 8, (heapBytes - Sizes.FIXED_HEAP_BYTES) / 2));
     }
 
     /** The memory of the smallest one of {@code members}. */

@@ -19,7 +19,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
     /** Each thread that serves clients holds buffers and pages of answers. A small container may see all processors of a large node. */
     private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
     /** The part of the heap that the caches, the log and the program itself take. */
-    private static final long FIXED_HEAP_BYTES = 48 * MIB;
+    public static final long FIXED_HEAP_BYTES = 48 * MIB;
     private static final int THREADS_MAX = 16;
     /** More would compete with the log for the disk. */
     private static final int DATABASE_THREADS_MAX = 8;
