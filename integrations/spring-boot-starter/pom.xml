@@ -34,7 +34,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>4.0.10</version>
+      <version>4.0.11</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -47,7 +47,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.20</version>
+      <version>2.23</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
