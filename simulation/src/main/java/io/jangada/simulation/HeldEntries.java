@@ -3,24 +3,32 @@ package io.jangada.simulation;
 
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.storage.GroupStorage;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
 
 /** Counts the bytes of the log that a process holds in memory, and checks them against their limit. */
 final class HeldEntries {
     /** The library promises no such figure to its users, so the simulator looks into the node. */
-    private static final VarHandle PARTS = parts();
+    private static final Method GROUP = group();
     /** The pages take a quarter of the limit, and each of them may end with one more entry. */
     private static final int PAGES = 4;
 
     private HeldEntries() {}
 
-    private static VarHandle parts() {
+    private static Method group() {
         try {
-            return MethodHandles.privateLookupIn(RaftNode.class, MethodHandles.lookup())
-                    .findVarHandle(RaftNode.class, "parts", GroupParts.class);
+            Method group = RaftNode.class.getDeclaredMethod("votingGroup");
+            group.setAccessible(true);
+            return group;
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException(changed);
+        }
+    }
+
+    private static GroupStorage storage(RaftNode<?> node) {
+        try {
+            return ((VotingGroup) GROUP.invoke(node)).parts().storage();
         } catch (ReflectiveOperationException changed) {
             throw new IllegalStateException(changed);
         }
@@ -28,7 +36,7 @@ final class HeldEntries {
 
     /** Call this between two tasks of the member. */
     static void check(SimulatedMember member, LogLimits limits) {
-        GroupStorage storage = ((GroupParts) PARTS.get(member.node())).storage();
+        GroupStorage storage = storage(member.node());
         long max = limits.memoryBytes();
         if (storage.bytes() > max) {
             check(member, "committed entries", committedBytes(storage), max);
