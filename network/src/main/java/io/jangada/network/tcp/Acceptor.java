@@ -4,6 +4,8 @@ package io.jangada.network.tcp;
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
 import io.jangada.network.NetworkListener;
+import io.jangada.network.internal.LoggedReasons;
+import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
@@ -17,9 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,7 +34,8 @@ final class Acceptor {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
     private static final int BACKLOG = 128;
     private static final long NO_GROUP = 0;
-    private static final int LOGGED_REFUSALS_MAX = 16;
+    /** Part of the protocol: by these words in a refusal, the other end learns that the cluster IDs differ. */
+    static final String OTHER_CLUSTER = " is not this member's cluster ";
 
     /** The network's information about peers. Event loops call it; it never waits for a lock. */
     interface Peers {
@@ -64,8 +65,8 @@ final class Acceptor {
     private final ConcurrentHashMap<Long, Connection> entryStreams = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger snapshots = new AtomicInteger();
-    /** The reasons of the latest refusals, the oldest first. Guarded by its own lock. */
-    private final SequencedSet<String> refusals = new LinkedHashSet<>();
+    private final LoggedReasons refusals;
+    private final PeerHooks hooks;
 
     Acceptor(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
             Peers peers, NetworkListener listener, TcpOptions options) {
@@ -78,6 +79,8 @@ final class Acceptor {
         this.encryption = new Encryption(options);
         this.compression = options.compression();
         this.doorkeeper = new Doorkeeper(options, runtime.blocking());
+        this.refusals = new LoggedReasons(runtime.clock());
+        this.hooks = options.hooks();
     }
 
     /** Binds all {@code addresses} or none. Returns them with their actual ports. Blocks. */
@@ -151,7 +154,7 @@ final class Acceptor {
         var handshake = new Handshake();
         var connection = new Connection(channel, handshake);
         handshake.connection = connection;
-        channel.pipeline().addLast(connection);
+        channel.pipeline().addLast(new HttpSniffer(() -> serveHttp(connection)), connection);
         encryption.accepted(connection);
         int millis = limits.times().handshakeMillis();
         var ignored = channel.eventLoop().schedule(() -> {
@@ -161,23 +164,17 @@ final class Acceptor {
         }, millis, TimeUnit.MILLISECONDS);
     }
 
+    /* The handshake never ends then, so its time limit closes the channel at the latest. */
+    private void serveHttp(Connection connection) {
+        hooks.http(reason -> refused(connection.remote(), reason))
+                .ifPresent(http -> connection.channel().pipeline().replace(connection, null, http));
+    }
+
     private void refused(String remote, String reason) {
-        if (isNews(reason)) {
+        if (refusals.add(reason)) {
             LOG.log(System.Logger.Level.WARNING,
                     () -> "rejected connection on peer endpoint remote-addr=" + remote
                             + " error=\"" + reason.replace('"', '\'') + "\"");
-        }
-    }
-
-    /* Refused peers connect again and again, in turns. Each reason gets one line, not many. */
-    private boolean isNews(String reason) {
-        synchronized (refusals) {
-            boolean isNew = !refusals.contains(reason);
-            refusals.addLast(reason);
-            if (refusals.size() > LOGGED_REFUSALS_MAX) {
-                refusals.removeFirst();
-            }
-            return isNew;
         }
     }
 
@@ -250,10 +247,10 @@ final class Acceptor {
     private void check(Hello hello) throws ProtocolException {
         if (hello.clusterId() != identity.clusterId()) {
             throw new ProtocolException("cluster " + Long.toHexString(hello.clusterId())
-                    + " is not this member's cluster "
-                    + Long.toHexString(identity.clusterId()));
+                    + OTHER_CLUSTER + Long.toHexString(identity.clusterId()));
         }
         if (hello.to() != identity.memberId()) {
+            hooks.mistakenFor(hello.from(), hello.to());
             throw new ProtocolException("member " + Long.toHexString(hello.to())
                     + " is wanted, but this is " + Long.toHexString(identity.memberId()));
         }

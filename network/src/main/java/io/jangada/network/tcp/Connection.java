@@ -42,6 +42,7 @@ final class Connection extends ByteToMessageDecoder {
     /** The number of bytes that were waiting at the last call of {@link #hasSent}. */
     private long pendingBytes;
     private long progressBytes;
+    private boolean hasReadFrame;
     private String closeReason = "";
 
     /** A connection over {@code channel}. The caller adds it to the channel's pipeline. */
@@ -187,6 +188,9 @@ final class Connection extends ByteToMessageDecoder {
             throw new ProtocolException("the other end speaks TLS, this member does not");
         }
         if (length < Frame.HEAD_BYTES || length > frameBytesMax) {
+            if (!hasReadFrame && HttpSniffer.isHttp(in)) {
+                throw new ProtocolException("the other end speaks HTTP, and is no Jangada peer");
+            }
             throw new ProtocolException("a frame of " + Integer.toUnsignedString(length)
                     + " bytes, where " + Frame.HEAD_BYTES + " to " + frameBytesMax
                     + " are allowed");
@@ -197,6 +201,7 @@ final class Connection extends ByteToMessageDecoder {
         }
         ByteBuffer frame = in.internalNioBuffer(in.readerIndex() + Frame.LENGTH_BYTES, length);
         in.skipBytes(Frame.LENGTH_BYTES + length);
+        hasReadFrame = true;
         int crc = frame.getInt();
         int checked = frame.position();
         if (Frame.crc(frame) != crc) {

@@ -2,6 +2,7 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -56,6 +57,9 @@ final class Dialer {
         /** A handshake has reached its time limit. The attempt continues with the next address. */
         default void hung() {}
 
+        /** A process has answered, but the handshake has failed. The attempt continues with the next address. */
+        default void rejected() {}
+
         /** The time limits for each address. */
         Patience patience();
 
@@ -76,6 +80,7 @@ final class Dialer {
     private final Encryption encryption;
     private final Compression compression;
     private final Doorkeeper doorkeeper;
+    private final PeerHooks hooks;
 
     Dialer(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
             TcpOptions options, Names names) {
@@ -88,6 +93,7 @@ final class Dialer {
         this.encryption = new Encryption(options);
         this.compression = options.compression();
         this.doorkeeper = new Doorkeeper(options, runtime.blocking());
+        this.hooks = options.hooks();
     }
 
     /**
@@ -236,6 +242,8 @@ final class Dialer {
         private final Dialing dialing;
         private final String remote;
         private @Nullable Connection connection;
+        /** Whether the handshake has begun, and has not reached its time limit. */
+        private boolean isUnderWay;
         private boolean isWelcomed;
         private int features;
         private boolean closed;
@@ -250,11 +258,13 @@ final class Dialer {
             if (current == null || dialing.done) {
                 return;
             }
+            isUnderWay = true;
             encryption.dialed(current, dialing.peer,
                     () -> current.send(FrameKind.HELLO, NO_GROUP, dialing.hello.encoded()));
             int millis = dialing.attempt.patience().handshakeMillis();
             var ignored = dialing.loop.schedule(() -> {
                 if (!dialing.done && !closed) {
+                    isUnderWay = false;
                     dialing.attempt.hung();
                     current.close("no handshake within " + millis + " ms");
                 }
@@ -264,7 +274,11 @@ final class Dialer {
         @Override
         public void frame(FrameKind kind, long group, ByteBuffer body) throws ProtocolException {
             if (kind == FrameKind.REFUSAL) {
-                throw new ProtocolException("refused: " + StandardCharsets.UTF_8.decode(body));
+                String reason = StandardCharsets.UTF_8.decode(body).toString();
+                if (reason.contains(Acceptor.OTHER_CLUSTER)) {
+                    hooks.foundOtherCluster(dialing.hello.to());
+                }
+                throw new ProtocolException("refused: " + reason);
             }
             if (kind == FrameKind.REMOVED && !dialing.done) {
                 dialing.open.clear();
@@ -296,6 +310,9 @@ final class Dialer {
                         dialing.attempt.acceptsEntries();
                     }
                     current.become(dialing.attempt.established(current), limits.frameBytesMax());
+                    if (dialing.hello.stream() == StreamKind.MESSAGES) {
+                        hooks.established(dialing.hello.to());
+                    }
                 }
                 case Admission.Refused(String reason) -> current.close(reason);
                 case Admission.Removed(String reason) -> current.close(reason);
@@ -312,6 +329,9 @@ final class Dialer {
         public void closed(String reason) {
             if (!closed) {
                 closed = true;
+                if (isUnderWay && !dialing.done && !Acceptor.isProbe(reason)) {
+                    dialing.attempt.rejected();
+                }
                 boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && encryption.isPlain();
                 dialing.reasons.add(remote + ": " + reason
                         + (mute ? " without an answer: it may want TLS" : ""));

@@ -16,7 +16,6 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +48,6 @@ final class PeerLink {
     private static final int BATCH_BYTES = 64 << 10;
     /** After this number of messages, the event loop serves its other connections. */
     private static final int BATCH_MESSAGES = 1024;
-    private static final int LOGGED_FAILURES_MAX = 8;
     private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final long id;
@@ -63,6 +61,7 @@ final class PeerLink {
     private final InstantSource clock;
     private final Backoff backoff;
     private final PeerQueue queue;
+    private final LinkLog log;
     private final PeerCounters counters = new PeerCounters();
     private final AtomicBoolean draining = new AtomicBoolean();
     /** The groups that were notified that the peer is unreachable. */
@@ -93,11 +92,6 @@ final class PeerLink {
     private @Nullable DeflatedBatch deflating;
     private @Nullable Future<?> retry;
     private boolean closed;
-    /**
-     * The failures that were logged since the last connection. Each of several addresses may have
-     * its own reason.
-     */
-    private final Set<String> loggedFailures = new HashSet<>();
 
     /** Whether messages may be queued. Written by the event loop, read by senders. */
     private volatile boolean accepting = true;
@@ -121,6 +115,7 @@ final class PeerLink {
         this.backoff = backoff;
         this.clock = clock;
         this.queue = new PeerQueue(limits);
+        this.log = new LinkLog(id, clock);
     }
 
     PeerCounters counters() {
@@ -330,13 +325,10 @@ final class PeerLink {
             failures = 0;
             isGone = false;
             backoff.reset();
-            loggedFailures.clear();
             status = new PeerStats.Connection(Optional.of(clock.instant()),
                     status.connects() + 1, status.lastFailure());
             told.clear();
-            LOG.log(System.Logger.Level.INFO,
-                    () -> "connected to a peer peer=" + Long.toHexString(id)
-                            + " address=" + established.remote());
+            log.connected(established.remote());
             // Notes that the listener sends in this call leave first.
             loop.execute(this::tellConnected);
             loop.execute(PeerLink.this::drain);
@@ -351,6 +343,11 @@ final class PeerLink {
         @Override
         public void removed() {
             listener.removedBy(id);
+        }
+
+        @Override
+        public void rejected() {
+            log.rejected();
         }
 
         /* The attempt has waited already, so the next one needs no long pause. */
@@ -408,13 +405,7 @@ final class PeerLink {
         if (closed) {
             return;
         }
-        if (loggedFailures.size() >= LOGGED_FAILURES_MAX && !loggedFailures.contains(reason)) {
-            loggedFailures.clear();
-        }
-        if (loggedFailures.add(reason)) {
-            LOG.log(System.Logger.Level.WARNING, () -> "not connected to a peer, trying again peer="
-                    + Long.toHexString(id) + " reason=\"" + reason + '"');
-        }
+        log.disconnected(reason);
         boolean isRoundOver = triedAddresses == 0
                 || triedAddresses >= address.addresses().size();
         triedAddresses = isRoundOver ? 0 : triedAddresses;

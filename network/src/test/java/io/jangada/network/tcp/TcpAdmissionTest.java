@@ -6,17 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.network.RecordingListener;
 import io.jangada.network.Samples;
+import io.jangada.network.Warnings;
 import io.jangada.network.tcp.Members.Member;
 import io.jangada.raft.model.Bytes;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongFunction;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -162,32 +158,15 @@ class TcpAdmissionTest {
     @Test
     void peersThatAreRefusedInTurnsGetOneLineEach() throws Exception {
         Member one = start(1, true, peer -> new Admission.Refused("not " + peer));
-        List<String> lines = new CopyOnWriteArrayList<>();
-        Logger logger = Logger.getLogger(Acceptor.class.getName());
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                lines.add(line.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        logger.addHandler(handler);
-        try {
+        try (Warnings log = new Warnings(Acceptor.class.getName())) {
             for (int turn = 0; turn < 6; turn++) {
                 try (RawPeer peer = RawPeer.connect(one.address())) {
                     peer.send(FrameKind.HELLO, hello(2 + turn % 2).encoded());
                     assertThat(peer.receive().text()).isEqualTo("not " + (2 + turn % 2));
                 }
             }
-        } finally {
-            logger.removeHandler(handler);
+            assertThat(log.lines()).filteredOn(line -> line.contains("error=\"not ")).hasSize(2);
         }
-        assertThat(lines).filteredOn(line -> line.contains("error=\"not ")).hasSize(2);
     }
 
     private static Hello hello(long from) {

@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Parts of the network that Jangada's own modules share. This is no API, and may change in any release. */
+@NullMarked
+package io.jangada.network.internal;
+
+import org.jspecify.annotations.NullMarked;
