@@ -21,6 +21,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchRequest;
+import io.jangada.network.Warnings;
 import io.jangada.server.config.ClientLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,6 +38,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits for a single client, and what happens when a client exceeds them. */
 class ClientLimitsTest {
@@ -281,20 +284,35 @@ class ClientLimitsTest {
         }
     }
 
-    @Test
-    void streamAboveTheLimitIsRefused() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void streamAboveTheLimitIsRefused(boolean knowsTheLimit) throws Exception {
         try (OneMember member = start(limits(NEVER));
+                Warnings grpc = new Warnings("io.grpc.netty");
                 RawHttp2 client = new RawHttp2(port(member), 65_535)) {
-            for (int i = 0; i <= 50; i++) {
+            if (knowsTheLimit) {
+                assertThat(client.read().orElseThrow().type()).isEqualTo(RawHttp2.SETTINGS);
+                client.send(RawHttp2.SETTINGS, RawHttp2.ACK, 0, new byte[0]);
+            }
+            for (int i = 0; i < 50; i++) {
                 client.send(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 2 * i + 1,
                         RawHttp2.headers(RANGE));
             }
+            client.call(101, RANGE, GET);
             RawHttp2.Frame frame;
             do {
                 frame = client.read().orElseThrow();
             } while (frame.type() != RawHttp2.RESET);
             assertThat(frame.stream()).isEqualTo(101);
             assertThat(frame.payload().toByteArray()).containsExactly(0, 0, 0, 7); // REFUSED_STREAM
+
+            client.send(RawHttp2.RESET, 0, 1, new byte[]{0, 0, 0, 8});
+            client.call(103, RANGE, GET);
+            do {
+                frame = client.read().orElseThrow();
+            } while (frame.stream() != 103);
+            assertThat(frame.type()).as("the connection goes on").isEqualTo(RawHttp2.HEADERS);
+            assertThat(grpc.lines()).isEmpty();
         }
     }
 

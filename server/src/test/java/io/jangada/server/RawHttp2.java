@@ -25,6 +25,7 @@ public final class RawHttp2 implements AutoCloseable {
     static final int WINDOW_UPDATE = 8;
     static final int CONTINUATION = 9;
     static final int END_STREAM = 1;
+    static final int ACK = 1;
     public static final int END_HEADERS = 4;
     static final int INITIAL_WINDOW_SIZE = 4;
     static final int MAX_CONCURRENT_STREAMS = 3;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
+import io.jangada.network.Warnings;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -19,11 +20,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,28 +83,12 @@ class UnixSocketTest {
     /** Netty would log a warning for each connection if a Unix socket got an option that it does not support. */
     @Test
     void nettyLogsNoWarningForASocket() throws Exception {
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger netty = Logger.getLogger("io.netty.bootstrap");
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                warnings.add(line.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        netty.addHandler(handler);
-        try (EtcdServer server = start("one", "unix://" + socket())) {
+        try (Warnings netty = new Warnings("io.netty.bootstrap");
+                EtcdServer server = start("one", "unix://" + socket())) {
             assertThat(health(socket())).startsWith("HTTP/1.1 200");
             assertThat(server.ready()).isCompleted();
-        } finally {
-            netty.removeHandler(handler);
+            assertThat(netty.lines()).isEmpty();
         }
-        assertThat(warnings).isEmpty();
     }
 
     @Test

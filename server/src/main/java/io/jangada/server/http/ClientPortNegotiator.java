@@ -118,8 +118,6 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
      * that writes long answers at the end.
      */
     private void watch(ChannelHandlerContext context, GrpcHttp2ConnectionHandler handler) {
-        /* Netty enforces this limit only after the client has acknowledged it. */
-        handler.connection().remote().maxActiveStreams(streamsMax);
         CountedWindows windows = CountedWindows.of(handler.encoder());
         context.pipeline()
                 .addBefore(context.name(), null,
@@ -128,6 +126,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
         if (http != null) {
             Http2Requests.addTo(handler, windows, http);
         }
+        StreamLimit.addTo(handler, streamsMax);
     }
 
     /** Replaces itself by the handler of the protocol, if the connection limit allows this connection. */

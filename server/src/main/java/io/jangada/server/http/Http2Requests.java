@@ -92,6 +92,10 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             if (isCall || headers.method() == null) {
                 return false; // Headers without a method are the trailers of a call.
             }
+            if (open.size() >= OPEN_MAX) {
+                StreamLimit.refuse(encoder, context, id);
+                return true;
+            }
             request = begin(context, id, headers);
         }
         if (isLast) {
@@ -104,10 +108,6 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             throws Http2Exception {
         if (headers.path() == null) {
             throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR, "no path");
-        }
-        if (open.size() >= OPEN_MAX) {
-            throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "%d requests",
-                    OPEN_MAX);
         }
         FullHttpRequest message = HttpConversionUtil.toFullHttpRequest(id, headers,
                 context.alloc().buffer(0), false);

@@ -79,6 +79,7 @@ public final class HttpPipeline {
                 .build();
         CountedWindows windows = CountedWindows.of(connection.encoder());
         Http2Requests.addTo(connection, windows, this);
+        StreamLimit.addTo(connection, Http2Requests.OPEN_MAX);
         context.pipeline().addLast(new StalledClients(windows, stallTimeout), connection);
     }
 
