@@ -18,6 +18,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TracingConfig;
+import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.trace.Sampler;
 import java.security.Security;
 import java.time.Duration;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Unmatched;
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServerCommand.class);
     private static final int BAD_SYNTAX = 2;
+    /** Set by {@code bin/etcd}. Its callers may be scripts that read the log, and not the exit code. */
+    private static final String PROGRAM_VARIABLE = "JANGADA_PROGRAM";
 
     @Unmatched
     private List<String> arguments = new ArrayList<>();
@@ -91,7 +94,14 @@ final class ServerCommand implements Callable<Integer> {
         if (parsed.values().getOrDefault("version", "false").equals("true")) {
             return new VersionCommand().call();
         }
-        return run(FlagValues.of(parsed, System.getenv()));
+        try {
+            return run(FlagValues.of(parsed, System.getenv()));
+        } catch (StartException | IllegalStateException ended) {
+            if ("etcd".equals(System.getenv(PROGRAM_VARIABLE))) {
+                ScriptMessages.fatal(String.valueOf(ended.getMessage()));
+            }
+            throw ended;
+        }
     }
 
     /* By default, the JVM remembers the addresses of a name for 30 s, and an unknown name for 10 s. In that time, a member that returns at

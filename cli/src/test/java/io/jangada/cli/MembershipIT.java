@@ -93,6 +93,10 @@ class MembershipIT {
             awaitLine(there, id, "");
             learner.start();
             assertThat(learner.awaitExit()).as("a removed member does not start again").isNotZero();
+            assertThat(learner.logged().lines()).as("for Bitnami's script, in both runs")
+                    .filteredOn(line -> line
+                            .contains("the member has been permanently removed from the cluster"))
+                    .hasSize(2);
             cluster.forget(learner);
             writers.awaitMore(100);
             writers.stop();

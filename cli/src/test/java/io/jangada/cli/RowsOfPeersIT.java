@@ -2,6 +2,7 @@
 package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
@@ -56,6 +57,7 @@ class RowsOfPeersIT {
         hosts.get(1).set("--listen-peer-urls=" + hosts.get(1).peerUrl() + ","
                 + hosts.get(2).peerUrl()).serve();
 
+        Scene.await("etcd's words", () -> scene.hasSeen("ignored streaming request; ID mismatch"));
         scene.assertDiagnosed(hosts.getFirst());
     }
 
@@ -65,6 +67,22 @@ class RowsOfPeersIT {
         Host.serve(hosts.subList(0, 2));
 
         hosts.getLast().knows(List.of(hosts.getLast())).start();
+
+        Scene.await("etcd's words", () -> scene.hasSeen("\"error\": \"cluster ID mismatch\""));
+        scene.assertDiagnosed(hosts.getFirst());
+    }
+
+    @Row("runs etcd, which cannot be in one cluster with Jangada")
+    void oneMemberRunsEtcd(Scene scene) throws Exception {
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed (package etcd-server)");
+        List<Host> hosts = scene.hosts(3);
+        Host.serve(hosts.subList(0, 2));
+        List<String> command = new ArrayList<>(List.of("etcd"));
+        command.addAll(hosts.getLast().flags());
+
+        Process etcd = new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(scene.folder().resolve("etcd.log").toFile()).start();
+        scene.own(() -> etcd.destroyForcibly().waitFor());
 
         scene.assertDiagnosed(hosts.getFirst());
     }

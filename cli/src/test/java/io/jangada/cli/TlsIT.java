@@ -63,6 +63,19 @@ class TlsIT {
         }
     }
 
+    /** A busy machine may be slow, and says so. The JVM's own warnings have no level. */
+    @Test
+    @Order(0)
+    void healthyStartLogsNoWarning() {
+        cluster.awaitReady();
+        assertThat(cluster.members()).allSatisfy(member -> assertThat(member.logged().lines())
+                .anyMatch(line -> line
+                        .contains("established TCP streaming connection with remote peer"))
+                .filteredOn(line -> !line.startsWith("{\"level\":\"info\""))
+                .allMatch(line -> line.matches(
+                        ".*(disk is slow|took too long|nothing heard for|no handshake within).*")));
+    }
+
     @Test
     @Order(1)
     void clientsWithACertificateAreServedByEveryMember() throws Exception {
@@ -79,16 +92,19 @@ class TlsIT {
     @Test
     @Order(2)
     void peerPortAcceptsOnlyPeersWithTls() throws Exception {
-        String url = cluster.members().getFirst().peerUrl();
+        String url = cluster.members().getFirst().peerUrl() + "/members";
         List<String> curl = new ArrayList<>(
                 List.of("curl", "-sv", "--max-time", "20", "--cacert", authority.file().toString(),
                         url));
         assertThat(Program.run(Map.of(), curl).output()).contains("SSL connection using TLSv1.3")
-                .contains("alert certificate required");
+                .contains("alert certificate required").doesNotContain("peerURLs");
         curl.addAll(List.of("--cert", alice.certificateFile().toString(), "--key",
                 alice.keyFile().toString()));
         assertThat(Program.run(Map.of(), curl).output()).contains("SSL connection using TLSv1.3")
                 .doesNotContain("alert certificate required");
+        curl.set(curl.indexOf("--cert") + 1, files.certificateFile().toString());
+        curl.set(curl.indexOf("--key") + 1, files.keyFile().toString());
+        assertThat(Program.run(Map.of(), curl).output()).contains("\"peerURLs\":[\"https://");
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.jangada.server;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.server.internal.ScriptMessages;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,7 @@ final class Ending {
     void removed(long member, EventLoop loop) {
         if (begins(State.STOPPED)) {
             String line = removedLine(member);
+            ScriptMessages.removed(member);
             LOGGER.warn("{}; it stops", line);
             ready.completeExceptionally(new StartException(line));
             loop.schedule(() -> releaseThen(() -> stopped.complete(null)), REMOVED_DELAY_NANOS);

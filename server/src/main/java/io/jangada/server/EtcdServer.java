@@ -60,6 +60,7 @@ import io.jangada.server.internal.FirstVersion;
 import io.jangada.server.internal.Publisher;
 import io.jangada.server.internal.QuotaGrace;
 import io.jangada.server.internal.Readiness;
+import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.leader.LeaderCalls;
@@ -301,7 +302,12 @@ public final class EtcdServer implements AutoCloseable {
             return new TimedBackend(opening, loops.clock(), metrics.store()::committed);
         });
         own(store);
-        refuseIfRemoved(store, identity.memberId());
+        try {
+            refuseIfRemoved(store, identity.memberId());
+        } catch (StartException removed) {
+            ScriptMessages.removed(identity.memberId());
+            throw removed;
+        }
         EmptyState.begin(store, new FileDisk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
                 quarantine.step() != Quarantine.Step.NONE);
@@ -415,7 +421,8 @@ public final class EtcdServer implements AutoCloseable {
         DataDirectory.Identity identity = data.identity();
         return new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
-                peerOptions.withAdmission(new OriginKeeper(data, new SecureRandom())),
+                peerOptions.withAdmission(new OriginKeeper(data, new SecureRandom()))
+                        .withHooks(new PeerPort(identity.memberId(), this::member)),
                 TcpLimits.DEFAULTS, runtime());
     }
 
@@ -510,7 +517,7 @@ public final class EtcdServer implements AutoCloseable {
             ports.logServing();
         }
         Readiness.await(started, () -> {
-            LOGGER.info("ready to serve client requests");
+            ScriptMessages.ready();
             ending.served();
         });
     }

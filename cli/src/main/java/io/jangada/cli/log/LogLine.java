@@ -3,6 +3,7 @@ package io.jangada.cli.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
+import io.jangada.server.internal.ScriptMessages;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -48,9 +50,16 @@ record LogLine(String level, String time, String caller, String message,
         if (thrown != null) {
             fields.putIfAbsent("error", thrown.getClassName() + ": " + thrown.getMessage());
         }
-        return new LogLine(event.getLevel().toString().toLowerCase(Locale.ROOT),
+        return new LogLine(level(event),
                 TIME.format(Instant.ofEpochMilli(event.getTimeStamp())),
                 caller(event.getLoggerName()), message, fields);
+    }
+
+    private static String level(ILoggingEvent event) {
+        List<Marker> markers = event.getMarkerList();
+        return markers != null && markers.contains(ScriptMessages.FATAL)
+                ? "fatal"
+                : event.getLevel().toString().toLowerCase(Locale.ROOT);
     }
 
     private static String message(ILoggingEvent event, Map<String, Object> fields) {

@@ -88,6 +88,8 @@ public final class Logging {
         context.getLogger("io.grpc").setLevel(Level.ERROR);
         context.getLogger("io.netty")
                 .setLevel(root.getLevel() == Level.ERROR ? Level.ERROR : Level.WARN);
+        // Without a network card, Netty warns that it names its channels by random bytes. Nothing depends on these names.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }

@@ -2,9 +2,9 @@
 package io.jangada.server.http;
 
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.Versions;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
+import io.jangada.server.internal.Listings;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.member.LocalMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -114,9 +114,7 @@ public final class HttpSite implements AutoCloseable {
 
     private static void version(HttpExchange exchange) {
         if (exchange.isGet()) {
-            exchange.send(HttpResponseStatus.OK, HttpExchange.JSON,
-                    "{\"etcdserver\":\"" + Versions.ETCD + "\",\"etcdcluster\":\""
-                            + Versions.CLUSTER + "\",\"storage\":\"" + Versions.STORAGE + "\"}");
+            exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, Listings.VERSION);
         }
     }
 

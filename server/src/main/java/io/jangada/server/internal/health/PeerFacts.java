@@ -26,6 +26,9 @@ record PeerFacts(String name, String failure, int version) {
                             + " --initial-cluster-token."),
             Map.entry("removed from the cluster",
                     "Stop the removed member. To use its machine again, add it as a new member."),
+            Map.entry("speaks HTTP",
+                    "If etcd runs there, move that member to Jangada too: one cluster cannot have both."
+                            + " Otherwise correct the peer URL."),
             Map.entry("protocol versions", "Upgrade one version at a time."),
             Map.entry("belong to different", RESTORED),
             Map.entry("restored members has not started", "Start the other restored members."),
@@ -38,7 +41,8 @@ record PeerFacts(String name, String failure, int version) {
             Map.entry("refuses this end's certificate",
                     "Check this member's certificate. The other member's log has the reason."),
             Map.entry("nothing heard for", PeerFacts.SILENT),
-            Map.entry("no handshake within", PeerFacts.SILENT));
+            Map.entry("no handshake within",
+ PeerFacts.SILENT + " Check too that Jangada runs there, and not etcd."));
     private static final String SILENT = "If this lasts or repeats, look for an overloaded machine, or a network that"
             + " loses packets.";
 
