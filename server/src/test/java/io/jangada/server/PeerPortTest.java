@@ -82,7 +82,7 @@ class PeerPortTest {
                 String from = "X-Server-From: abc" + i % 2 + "\r\n";
                 assertThat(List.of(ask("GET /raft/stream/message/1", from),
                         ask("POST /raft", from), ask("GET /raft/probing", ""),
- ask("GET /downgrade/enabled", "")))
+                        ask("GET /downgrade/enabled", "")))
                         .allMatch(answer -> answer.startsWith("HTTP/1.1 412"));
             }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The encryption, compression and admission of a {@link TcpNetwork}. Immutable; start from {@link #PLAIN}. */
 public final class TcpOptions {
     /** No encryption and no compression. */
-    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE, null, PeerHooks.NONE);
+    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE, null,
+            PeerHooks.NONE);
 
     private final @Nullable TlsContexts tls;
     private final Compression compression;

@@ -42,7 +42,7 @@ record PeerFacts(String name, String failure, int version) {
                     "Check this member's certificate. The other member's log has the reason."),
             Map.entry("nothing heard for", PeerFacts.SILENT),
             Map.entry("no handshake within",
- PeerFacts.SILENT + " Check too that Jangada runs there, and not etcd."));
+                    PeerFacts.SILENT + " Check too that Jangada runs there, and not etcd."));
     private static final String SILENT = "If this lasts or repeats, look for an overloaded machine, or a network that"
             + " loses packets.";
 
