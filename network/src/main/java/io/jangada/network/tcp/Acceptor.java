@@ -224,11 +224,11 @@ final class Acceptor {
 
     /*
      * Whether a connection was only a probe. Load balancers and monitors connect every few seconds
-     * without sending anything.
+     * without sending anything. A peer that gives up a slow handshake looks the same.
      */
     static boolean isProbe(String reason) {
         return reason.equals(Connection.CLOSED_BY_OTHER) || reason.equals(TlsFailure.CLOSED)
-                || reason.contains("Connection reset");
+                || reason.contains("Connection reset") || reason.contains("Broken pipe");
     }
 
     private void answer(Connection connection, long group, boolean withCredential) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsFailure {
     /**
-     * The reason if the other end closes the connection during the handshake without an alert, as
-     * probes do.
+     * The reason if the other end closes the connection during the handshake without an error.
+     * Probes do that, and so do peers whose time for the handshake is over.
      */
     public static final String CLOSED = "the other end closed the connection in the TLS handshake";
 
@@ -66,6 +66,9 @@ public final class TlsFailure {
             return "the other end's certificate is not accepted: " + last(cause).getMessage();
         }
         String told = String.valueOf(last(cause).getMessage());
+        if (told.contains("user_canceled") || told.contains("close_notify during handshake")) {
+            return CLOSED;
+        }
         return refusal(told).orElse("TLS failed: " + told);
     }
 

@@ -7,6 +7,7 @@ import io.jangada.network.HostPort;
 import io.jangada.network.MemorySource;
 import io.jangada.network.RecordingListener;
 import io.jangada.network.Samples;
+import io.jangada.network.Warnings;
 import io.jangada.network.tcp.Members.Member;
 import io.jangada.network.tls.ManualClock;
 import io.jangada.network.tls.PeerTls;
@@ -27,9 +28,12 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,30 @@ class TcpTlsTest {
     @AfterEach
     void close() {
         members.close();
+    }
+
+    /** The first handshake of a JVM is slow, so this happens in healthy starts. */
+    @Test
+    void peerThatGivesUpTheHandshakeCausesNoWarning() throws Exception {
+        Member one = members.start(1, options(authority.mutual("one", HOST)));
+        SSLEngine impatient = SSLContext.getDefault().createSSLEngine();
+        impatient.setUseClientMode(true);
+        ByteBuffer records = ByteBuffer.allocate(1 << 16);
+        impatient.wrap(ByteBuffer.allocate(0), records);
+        impatient.closeOutbound();
+        while (!impatient.isOutboundDone()) {
+            impatient.wrap(ByteBuffer.allocate(0), records);
+        }
+
+        try (Warnings warnings = new Warnings(Acceptor.class.getName());
+                RawPeer peer = RawPeer.connect(one.address())) {
+            peer.send(Arrays.copyOf(records.array(), records.position()));
+            assertThat(peer.isClosedByOther()).isTrue();
+            members.loop().submit(() -> {}).get(); // The close is over, and has queued its report.
+            members.loop().submit(() -> {}).get();
+
+            assertThat(warnings.lines()).isEmpty();
+        }
     }
 
     @Test
