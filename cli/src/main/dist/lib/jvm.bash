@@ -13,9 +13,19 @@
 
 # Runs the class $1 with the other arguments; the JVM takes the place of this shell.
 run() {
+  local name=$java_home/bin/java
   yield_to_user
+  # On Linux, java finds its JDK under any name (libjli: SetExecname).
+  if [[ -n ${jangada_process_name:-} && $OSTYPE == linux* ]]; then
+    name=$jangada_process_name
+    options+=("-Djangada.process=$name")
+    # Some tools read only 4 KiB of a command line. Behind the list of jars, they would not see the member's flags.
+    export CLASSPATH=${libraries%:}
+  else
+    set -- -cp "${libraries%:}" "$@"
+  fi
   # shellcheck disable=SC2086 # JANGADA_JAVA_OPTS holds several words on purpose.
-  exec "$java_home/bin/java" "${options[@]}" ${JANGADA_JAVA_OPTS:-} -cp "${libraries%:}" "$@"
+  exec -a "$name" "$java_home/bin/java" "${options[@]}" ${JANGADA_JAVA_OPTS:-} "$@"
 }
 
 find_java

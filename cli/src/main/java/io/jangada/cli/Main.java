@@ -24,6 +24,7 @@ public final class Main {
 
     /** Runs {@code args}, and ends the process with the exit code. */
     public static void main(String[] args) {
+        ProcessName.adopt();
         System.exit(run(RawArguments.of(args)));
     }
 

@@ -76,6 +76,12 @@ class DistributionIT {
                 .contains("ready to serve client requests"));
         assertThat(process.info().command()).as("the process that was started is the server itself")
                 .hasValueSatisfying(command -> assertThat(command).endsWith("/java"));
+        Path onLinux = Path.of("/proc/" + process.pid());
+        if (Files.exists(onLinux)) {
+            assertThat(Files.readString(onLinux.resolve("comm"))).isEqualTo("etcd\n");
+            assertThat(Files.readString(onLinux.resolve("cmdline"))).startsWith("etcd\0")
+                    .contains("--unsafe-no-fsync").hasSizeLessThan(4096);
+        }
 
         signal(process, "STOP");
         signal(process, "CONT");

@@ -96,7 +96,8 @@ final class Launcher {
         assertThat(result.exitCode()).as(result.output()).isZero();
         List<String> words = result.output().lines().toList();
         assertThat(words.getFirst()).startsWith("-");
-        return words.subList(0, words.indexOf("-cp"));
+        return words.stream()
+                .takeWhile(word -> !word.equals("-cp") && !word.startsWith("io.jangada.")).toList();
     }
 
     /** The flags that this test's JVM ends up with, if it gets those options. It must start without a warning. */
