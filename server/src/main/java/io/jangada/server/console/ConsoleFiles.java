@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the console's page. No path leads to any other file. Thread-safe: each file is read once, at its first request. */
+/** The files of the console's page. No path leads to any other file. Thread-safe: each file is read once. */
 public final class ConsoleFiles {
     private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     /** The content types by the ending of a file's name. */
@@ -23,8 +23,14 @@ public final class ConsoleFiles {
 
     private final Map<String, File> files = new ConcurrentHashMap<>();
 
-    /** Creates the object without reading any files. */
-    public ConsoleFiles() {}
+    /**
+     * Reads one file of each of the two jars. The JDK then keeps these jars open ({@link java.net.URLConnection#getUseCaches}), so the other
+     * files stay readable when an upgrade removes or replaces the jars.
+     */
+    public ConsoleFiles() {
+        var unusedPage = find("index.html");
+        var unusedChart = find("uPlot.min.css");
+    }
 
     /** A file with the value of its header {@code Content-Type}. The content must not be changed. */
     @SuppressWarnings("ArrayRecordComponent") // The array is sent as it is, and never compared.
