@@ -4,6 +4,8 @@ package io.jangada.cli;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.StandardError;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
 import picocli.CommandLine.IExitCodeExceptionMapper;
@@ -39,8 +41,9 @@ final class Failures {
         Throwable told = failure instanceof UncheckedIOException && failure.getCause() != null
                 ? failure.getCause()
                 : failure;
-        StandardError.say(
-                prefix + (told.getMessage() == null ? told.toString() : told.getMessage()));
+        StandardError.say(prefix + (told instanceof IOException || told.getMessage() == null
+                ? FileErrors.message(told)
+                : told.getMessage()));
         return FAILED;
     }
 

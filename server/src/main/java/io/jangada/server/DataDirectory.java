@@ -1,9 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.error.internal.FileErrors;
 import io.jangada.server.internal.Origin;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.DirectoryLockedException;
@@ -104,7 +106,7 @@ final class DataDirectory implements AutoCloseable {
                 new FileDisk().createDirectories(walDir);
             } catch (IOException failed) {
                 throw new StartException("--wal-dir cannot be used: "
-                        + failed.getClass().getSimpleName() + ": " + failed.getMessage(), failed);
+                        + reason(failed, walDir), failed);
             }
         }
     }
@@ -136,8 +138,13 @@ final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException failed) {
             throw new StartException("data directory " + dataDir + " cannot be used: "
-                    + failed.getClass().getSimpleName() + ": " + failed.getMessage(), failed);
+                    + reason(failed, dataDir), failed);
         }
+    }
+
+    private static String reason(IOException failed, Path directory) {
+        return FileErrors.denial(failed, directory)
+                .orElseGet(() -> failed.getClass().getSimpleName() + ": " + failed.getMessage());
     }
 
     /** Throws if {@link #open} would find foreign data, or another process. Changes nothing. */

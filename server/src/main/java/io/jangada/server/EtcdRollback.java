@@ -47,7 +47,7 @@ public final class EtcdRollback {
         try {
             return new EtcdRollback(ImportPlaces.of(config)).run();
         } catch (IOException failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 

@@ -49,7 +49,7 @@ public final class ForcedCluster {
                 force(config, data);
             }
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw refusal(failed);
+            throw refusal(failed, config);
         }
     }
 
@@ -60,13 +60,13 @@ public final class ForcedCluster {
             StoredData.state(config).close();
             SoleVoter.requireLog(StoredData.host(config, identity), EtcdServer.GROUP);
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw refusal(failed);
+            throw refusal(failed, config);
         }
     }
 
-    private static StartException refusal(Throwable failed) {
+    private static StartException refusal(Throwable failed, ServerConfig config) {
         return new StartException("cannot force a new cluster: "
-                + StartException.because(failed).getMessage(), failed);
+                + StartException.because(failed, config).getMessage(), failed);
     }
 
     private static void refuseUnreliableState(ServerConfig config) throws IOException {

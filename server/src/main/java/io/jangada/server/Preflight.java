@@ -55,7 +55,7 @@ public record Preflight(ServerConfig config, InstantSource clock) {
             }
             return ofMember(() -> StoredData.check(config));
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 
@@ -71,7 +71,7 @@ public record Preflight(ServerConfig config, InstantSource clock) {
                 return List.of();
             });
         } catch (IOException failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 
@@ -112,7 +112,7 @@ public record Preflight(ServerConfig config, InstantSource clock) {
                 DirectoryMove.delete(selfSigned);
             }
         } catch (IOException failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 

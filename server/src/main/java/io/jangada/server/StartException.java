@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.error.internal.FileErrors;
 import java.nio.file.FileSystemException;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -23,6 +25,17 @@ public final class StartException extends Exception {
 
     /** The exception for {@code failure}: one line with its message and those of its causes. */
     static StartException because(Throwable failure) {
+        return new StartException(FileErrors.denial(failure).orElseGet(() -> line(failure)),
+                failure);
+    }
+
+    /** The same for the member of {@code config}. If one of its files is denied, the remedy covers the whole directory. */
+    static StartException because(Throwable failure, ServerConfig config) {
+        return new StartException(FileErrors.denial(failure, config.dataDir(), config.walDir())
+                .orElseGet(() -> line(failure)), failure);
+    }
+
+    private static String line(Throwable failure) {
         StringJoiner line = new StringJoiner(": ");
         Throwable one = failure;
         for (int depth = 0; one != null && depth < CAUSES_MAX; depth++) {
@@ -33,7 +46,7 @@ public final class StartException extends Exception {
             }
             one = one.getCause();
         }
-        return new StartException(line.toString(), failure);
+        return line.toString();
     }
 
     /* The message of a file system's exception may be only the name of the file. */

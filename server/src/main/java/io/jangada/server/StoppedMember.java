@@ -73,7 +73,7 @@ public final class StoppedMember {
                 return export(data.identity(), copy.member(), config.walDir(), file);
             }
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 
@@ -81,7 +81,7 @@ public final class StoppedMember {
         try {
             return DataDirectory.lock(directory, config.dataDir());
         } catch (IOException failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 
@@ -124,7 +124,7 @@ public final class StoppedMember {
                 () -> DataDirectory.Identity.of(config))) {
             defragment(data.identity(), directory.resolve("db"));
         } catch (IOException | RuntimeException | LinkageError failed) {
-            throw StartException.because(failed);
+            throw StartException.because(failed, config);
         }
     }
 
@@ -147,7 +147,7 @@ public final class StoppedMember {
             }
             return config.dataDir().resolve("member");
         } catch (IOException unreadable) {
-            throw StartException.because(unreadable);
+            throw StartException.because(unreadable, config);
         }
     }
 }

@@ -4,6 +4,8 @@ package io.jangada.cli.command;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.server.config.Versions;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -38,8 +40,11 @@ public final class MigrateCommand implements Callable<Integer> {
             throw CommandFailure.badArguments(
                     "wrong target version format, expected \"X.Y\", got " + GoText.quoted(target));
         }
-        if (!Files.exists(Path.of(dataDir, "member", "identity"))) {
-            throw CommandFailure.error("there is no member in " + dataDir);
+        try {
+            Files.newInputStream(Path.of(dataDir, "member", "identity")).close();
+        } catch (IOException unreadable) {
+            throw CommandFailure.error(FileErrors.denial(unreadable, Path.of(dataDir))
+                    .orElse("there is no member in " + dataDir));
         }
         if (!target.equals(Versions.API)) {
             throw CommandFailure

@@ -11,6 +11,7 @@ import io.jangada.server.StoppedMember;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -69,7 +70,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             });
         } catch (FileSystemException failed) {
             throw CommandFailure.interrupted("cannot save to " + file + ": "
-                    + failed.getClass().getSimpleName() + ": " + failed.getMessage());
+                    + FileErrors.denial(failed).orElseGet(
+                            () -> failed.getClass().getSimpleName() + ": " + failed.getMessage()));
         } catch (IOException | IllegalStateException | StartException failed) {
             throw CommandFailure.interrupted(String.valueOf(failed.getMessage()));
         }

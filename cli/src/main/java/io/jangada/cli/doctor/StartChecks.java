@@ -10,6 +10,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.TlsSide;
 import io.jangada.server.config.TracingConfig;
+import io.jangada.server.error.internal.FileErrors;
 import io.jangada.server.internal.health.CertificateRule;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -77,7 +78,8 @@ public final class StartChecks {
         try {
             isFirstStart = preflight.isFirstStart();
         } catch (StartException | IOException unusable) {
-            found.add(Finding.problem("data", String.valueOf(unusable.getMessage()),
+            found.add(Finding.problem("data",
+                    FileErrors.message(unusable, config.dataDir(), config.walDir()),
                     "Give each member its own --data-dir, and run this check as the member's user."
                             + " If the member runs, check it with: jangada doctor"));
             return false;

@@ -15,8 +15,14 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.spi.ContextAware;
 import io.jangada.server.config.LogRotation;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -110,9 +116,21 @@ public final class Logging {
         }
         appender.start();
         if (!appender.isStarted()) {
-            throw new IllegalArgumentException("--log-outputs: " + output + " cannot be written");
+            throw new IllegalArgumentException("--log-outputs: " + output + " cannot be written"
+                    + denial(output).map(reason -> ": " + reason).orElse(""));
         }
         return appender;
+    }
+
+    /* Logback does not say why it could not create a directory. So this repeats its steps. */
+    private static Optional<String> denial(String file) {
+        try {
+            Files.createDirectories(Path.of(file).toAbsolutePath().resolveSibling(""));
+            new FileOutputStream(file, true).close();
+            return Optional.empty();
+        } catch (IOException failed) {
+            return FileErrors.denial(failed);
+        }
     }
 
     private static ConsoleAppender<ILoggingEvent> console(String target) {

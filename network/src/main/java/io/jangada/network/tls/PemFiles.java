@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import io.jangada.network.files.internal.Denial;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -143,7 +144,7 @@ final class PemFiles {
         } catch (NoSuchFileException e) {
             throw new TlsFileException(file, "no such file", e);
         } catch (AccessDeniedException e) {
-            throw new TlsFileException(file, "permission denied", e);
+            throw new TlsFileException(file, Denial.reason(file, List.of()), e);
         } catch (IOException e) {
             throw new TlsFileException(file, "cannot be read: " + e.getMessage(), e);
         }

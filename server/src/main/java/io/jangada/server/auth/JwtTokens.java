@@ -16,6 +16,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
+import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -156,7 +157,7 @@ public final class JwtTokens implements Tokens {
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException unreadable) {
-            throw new ConfigException(FLAG + "cannot read " + unreadable.getMessage());
+            throw new ConfigException(FLAG + "cannot read " + FileErrors.message(unreadable));
         }
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.server.auth;
 
 import io.jangada.server.config.ConfigException;
+import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,8 @@ record PemKeys(Optional<PublicKey> publicKey, Optional<PrivateKey> privateKey) {
             }
         } catch (IOException | RuntimeException unusable) {
             // For some malformed keys, the parser throws unchecked exceptions.
-            throw new ConfigException(flag + "cannot read " + file + ": " + unusable.getMessage());
+            throw new ConfigException(flag + "cannot read " + FileErrors.denial(unusable)
+                    .orElseGet(() -> file + ": " + unusable.getMessage()));
         }
         return new PemKeys(Optional.ofNullable(publicKey), Optional.ofNullable(privateKey));
     }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
+import io.jangada.network.files.internal.Denial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -83,7 +84,7 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
             content = GoYaml.read(input);
         } catch (IOException unreadable) {
             throw new ConfigException(
-                    "--config-file " + file + " cannot be read: " + reason(unreadable));
+                    "--config-file " + file + " cannot be read: " + reason(file, unreadable));
         } catch (YAMLException malformed) {
             throw new ConfigException(
                     "--config-file " + file + " is not YAML: " + GoYaml.reason(malformed));
@@ -98,10 +99,10 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
         return reading.complete();
     }
 
-    private static String reason(IOException unreadable) {
+    private static String reason(Path file, IOException unreadable) {
         return switch (unreadable) {
             case NoSuchFileException ignored -> "no such file";
-            case AccessDeniedException ignored -> "permission denied";
+            case AccessDeniedException ignored -> Denial.reason(file, List.of());
             case CharacterCodingException ignored -> "it is neither UTF-8 nor UTF-16";
             default -> String.valueOf(unreadable.getMessage());
         };
