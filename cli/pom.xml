@@ -14,6 +14,8 @@
     <release.skip>true</release.skip>
     <!-- The short tests mostly wait for the processes that they start. -->
     <it.forkCount>1.5C</it.forkCount>
+    <!-- Only archives and packages need the licences. -->
+    <assembly.skipAssembly>false</assembly.skipAssembly>
   </properties>
   <dependencies>
     <dependency>
@@ -149,6 +151,57 @@
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
               </fileMappers>
+            </configuration>
+          </execution>
+          <!-- Most jars lack the text of their licence. This library has the texts of the SPDX list. -->
+          <execution>
+            <id>licence-texts</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.cyclonedx</groupId>
+                  <artifactId>cyclonedx-core-java</artifactId>
+                  <version>12.2.0</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <includes>%regex[licenses/(Apache-2.0|BSD-[23]-Clause|bzip2-1.0.6|CC0-1.0|EPL-2.0|GPL-2.0-only|LGPL-2.1-only|MIT|Zlib).txt]</includes>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Lists each jar with the licences in its POM. ArchivesIT fails for a licence without a text. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <!-- Later versions need a later Maven than 3.8.7. -->
+        <version>2.7.1</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <skipAddThirdParty>${assembly.skipAssembly}</skipAddThirdParty>
+              <force>true</force>
+              <includedScopes>compile,runtime</includedScopes>
+              <excludedGroups>io\.jangada</excludedGroups>
+              <outputDirectory>${project.build.directory}/dist/licenses</outputDirectory>
+              <thirdPartyFilename>JARS.txt</thirdPartyFilename>
+              <!-- The SPDX identifier, then the names that POMs use for it. -->
+              <licenseMerges>
+                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
+                <licenseMerge>GPL-2.0-only|GNU General Public License, version 2</licenseMerge>
+                <licenseMerge>MIT|MIT License|MIT license|Bouncy Castle Licence</licenseMerge>
+              </licenseMerges>
             </configuration>
           </execution>
         </executions>

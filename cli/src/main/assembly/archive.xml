@@ -22,6 +22,11 @@
       </excludes>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/dist/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>${root.dir}</directory>
       <outputDirectory/>
       <includes>

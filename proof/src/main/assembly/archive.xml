@@ -35,6 +35,11 @@
       </excludes>
     </fileSet>
     <fileSet>
+      <directory>${root.dir}/cli/${target.dir}/dist/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>${root.dir}</directory>
       <outputDirectory/>
       <includes>
