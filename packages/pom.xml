@@ -19,6 +19,9 @@
     <!-- Any image with bash, glibc, libstdc++ and Java 21 or later, for both architectures. -->
     <image.base>eclipse-temurin:25-jre</image.base>
     <image.name>jangada:${project.version}</image.name>
+    <!-- The publisher sets this. The domain "invalid" is reserved for addresses that do not exist (RFC 2606). -->
+    <release.maintainer>The Jangada Authors &lt;nobody@jangada.invalid&gt;</release.maintainer>
+    <maintainer>${release.maintainer}</maintainer>
   </properties>
   <dependencies>
     <!-- Also makes Maven build the program first. -->
@@ -53,6 +56,23 @@
                 <argument>${root.dir}</argument>
                 <argument>${cli.target}/dist</argument>
                 <argument>${project.build.directory}</argument>
+                <argument>${architecture}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>debian-documents</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/src/main/debian/documents</executable>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.version}</argument>
+                <argument>${maintainer}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -129,6 +149,19 @@
                   </mapper>
                 </data>
                 <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/debian</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/jangada</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/main/debian/lintian-overrides</src>
+                  <dst>/usr/share/lintian/overrides/jangada</dst>
+                </data>
+                <data>
                   <type>link</type>
                   <linkName>/usr/bin/jangada</linkName>
                   <linkTarget>../lib/jangada/bin/jangada</linkTarget>
@@ -177,15 +210,15 @@
               <port>2379</port>
               <port>2380</port>
             </ports>
-            <!-- Jib makes root the owner of all files. So the user writes its directory through the group. -->
-            <user>65532:0</user>
+            <!-- As in etcd's image. kubeadm's pod names no user, and only root may read its keys and its data directory. -->
+            <user>0:0</user>
           </container>
           <extraDirectories>
             <paths>
               <path>
                 <from>${project.build.directory}/program</from>
                 <into>/usr/local</into>
-                <includes>bin/**,lib/**,LICENSE</includes>
+                <includes>bin/*,lib/*.*,licenses/*,LICENSE</includes>
               </path>
               <path>
                 <from>${project.build.directory}/image</from>
@@ -196,6 +229,7 @@
                 <file>/usr/local/bin/*</file>
                 <mode>755</mode>
               </permission>
+              <!-- Jib makes root the owner of all files. Another user writes this directory through group 0. -->
               <permission>
                 <file>/var/lib/etcd</file>
                 <mode>770</mode>
@@ -225,6 +259,14 @@
               <goal>buildTar</goal>
             </goals>
             <configuration>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path>
+                    <from>${project.build.directory}/native/amd64</from>
+                    <into>/usr/local/lib/native</into>
+                  </path>
+                </paths>
+              </extraDirectories>
               <outputPaths>
                 <tar>${project.build.directory}/${package.name}-image-amd64.tar</tar>
               </outputPaths>
@@ -245,6 +287,14 @@
                   </platform>
                 </platforms>
               </from>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path>
+                    <from>${project.build.directory}/native/arm64</from>
+                    <into>/usr/local/lib/native</into>
+                  </path>
+                </paths>
+              </extraDirectories>
               <outputPaths>
                 <tar>${project.build.directory}/${package.name}-image-arm64.tar</tar>
               </outputPaths>

@@ -3,6 +3,12 @@
 # A probe pays for each process that these scripts start. So they use the shell's own commands, and only those of bash 3.2, as on macOS.
 home=${BASH_SOURCE[0]%/lib/*}
 
+# The Debian package runs from a copy of its files, which an upgrade leaves alone: see its postinst.
+if [[ -L $home/current && -d $home/copies ]]; then
+  # shellcheck source=/dev/null
+  . "$(readlink -f "$home/current")/lib/launch.bash"
+fi
+
 # These commands belong to jangada-proof. If it is neither here nor on the PATH, the program below says how to get it.
 command=${1:-}
 [ "$command" != help ] || command=${2:-}

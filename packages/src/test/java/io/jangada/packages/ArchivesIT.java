@@ -20,13 +20,20 @@ class ArchivesIT {
     }
 
     @Test
-    void thePlainArchiveRunsOnTheMachinesJdk(@TempDir Path folder) throws Exception {
+    void thePlainArchiveRunsOnTheMachinesJdkAndOutlivesItsJars(@TempDir Path folder)
+            throws Exception {
         Path home = unpacked(Built.CLI.resolve(Built.NAME + ".tar.gz"), folder);
+        Contents.hasAllLicences(home);
         String url = Member.freeUrl();
         try (Member member = new Member(
                 List.of(home + "/bin/etcd", "--data-dir=" + folder.resolve("data")),
                 Member.serving(url), folder.resolve("log"))) {
             member.put(url);
+            Programs.run("bash", "-ec",
+                    "for jar in \"$0\"/lib/*.jar; do mv \"$jar\" \"${jar%.jar}-next.jar\"; done",
+                    home.toString());
+            assertThat(member.await(url + "/console/main.js")).contains("import");
+            assertThat(member.await(url + "/console/uPlot.iife.min.js")).contains("uPlot");
             assertThat(Programs.run(home + "/bin/etcdctl", "--endpoints=" + url,
                     "--command-timeout=60s", "get", "key"))
                     .isEqualTo("key\nvalue\n");
@@ -38,6 +45,9 @@ class ArchivesIT {
     @Test
     void theOtherArchiveRunsOnItsOwnRuntime(@TempDir Path folder) throws Exception {
         Path home = unpacked(Built.file("-linux-" + Built.ARCHITECTURE + ".tar.gz"), folder);
+        Contents.hasAllLicences(home);
+        Contents.hasOnlyTheNativeLibrariesOf(Built.ARCHITECTURE, home);
+        assertThat(home.resolve("runtime/legal/release")).isNotEmptyFile();
         String url = Member.freeUrl().replace("http:", "https:");
         String metrics = Member.freeUrl();
         Path config = Files.writeString(folder.resolve("config.yaml"), """

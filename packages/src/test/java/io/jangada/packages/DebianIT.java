@@ -13,34 +13,72 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Debian package from its installation to its purge, in a copy of this machine. */
 @Tag("thorough")
 class DebianIT {
+    private static final Path PACKAGE = Built.file("-" + Built.ARCHITECTURE + ".deb");
+    private static final long PACKAGE_BYTES_MAX = 85_000_000;
     /** No systemd runs in the copy. So this starts the command of the unit, with the unit's user and variables. */
     private static final String LIFE = """
             unit=/lib/systemd/system/jangada.service
             setting() { sed -n "s/^$1=//p" $unit; }
-            dpkg --install "$1"
+            dpkg --path-include='*' --install "$1"
             if command -v systemd-analyze; then test -z "$(systemd-analyze verify $unit 2>&1 | grep jangada | tee /dev/stderr)"; fi
             jangada version
+            zcat /usr/share/doc/jangada/changelog.gz | grep -F "($(dpkg-deb --field "$1" Version))"
             echo ETCD_NAME=edited >>"$(setting EnvironmentFile)"
-            dpkg --install "$1"
             set -a; . "$(setting EnvironmentFile)"; set +a
             setpriv --reuid "$(setting User)" --regid "$(setting User)" --init-groups "$(setting ExecStart)"
+            dpkg --install "$1"
+            grep edited "$(setting EnvironmentFile)"
+            test "$(ls /usr/lib/jangada/copies | wc -l)" = 1
             dpkg --purge jangada
             test ! -e /usr/lib/jangada -a ! -L /usr/bin/jangada -a ! -e /etc/default/jangada
             stat -c 'kept: %n %U %a' /var/lib/jangada /var/lib/jangada/member
             """;
+    /** Installs a later version with the same scripts. It has no file that the running member could use: no jars, and an empty runtime. */
+    private static final String UPGRADE = """
+            cd "$(mktemp -d)"
+            home=usr/lib/jangada
+            mkdir -p next/$home/lib
+            dpkg-deb --control /mnt/%s next/DEBIAN
+            rm next/DEBIAN/{md5sums,conffiles}
+            sed -i 's/^Version: /&1:/' next/DEBIAN/control
+            tar -c -C / usr/bin/jangada $home/{bin,lib/launch.bash} | tar -x -C next
+            cp -a --attributes-only /$home/runtime next/$home
+            echo 'echo the next version; exit' >next/$home/lib/jvm.bash
+            dpkg-deb --build -Znone next
+            dpkg --install next.deb
+            jangada version
+            """.formatted(PACKAGE.getFileName());
 
     @Test
-    void theServiceRunsAsItsUserAndItsDataOutlivesThePackage(@TempDir Path folder)
+    void lintianFindsNoError() throws Exception {
+        assertThat(Programs.run("lintian", "--fail-on", "error", PACKAGE.toString()))
+                .doesNotContain("mismatched-override", "changelog", "copyright");
+        assertThat(Files.size(PACKAGE)).isLessThan(PACKAGE_BYTES_MAX);
+    }
+
+    @Test
+    void theServiceOutlivesAnUpgradeAndItsDataOutlivesThePackage(@TempDir Path folder)
             throws Exception {
         String url = Member.freeUrl();
         List<String> command = Programs.inACopy(Files.createDirectory(folder.resolve("copy")), LIFE,
-                List.of("/mnt/" + Built.NAME + "-" + Built.ARCHITECTURE + ".deb"));
+                List.of("/mnt/" + PACKAGE.getFileName()));
         try (Member member = new Member(command, Member.serving(url), folder.resolve("log"))) {
             member.put(url);
-            member.hasTheKey(url);
             assertThat(member.user()).isNotZero();
             assertThat(member.jvm().info().command().orElseThrow())
-                    .endsWith("/usr/lib/jangada/runtime/bin/java");
+                    .contains("/usr/lib/jangada/").endsWith("/runtime/bin/java");
+            Path home = Path.of("/proc/" + member.jvm().pid(), "root/usr/lib/jangada");
+            Contents.hasOnlyTheNativeLibrariesOf(Built.ARCHITECTURE, home);
+            Contents.hasAllLicences(home);
+            assertThat(member.beside("cat /usr/share/doc/jangada/copyright"))
+                    .contains("rocksdbjni", "OpenJDK", "== BSD-3-Clause ==");
+
+            assertThat(member.beside(UPGRADE)).endsWith("the next version\n");
+
+            member.hasTheKey(url);
+            assertThat(member.await(url + "/console/main.js")).contains("import");
+            // Only now does the JVM load its libraries for management.
+            assertThat(member.await(url + "/metrics")).contains("jvm_memory_used_bytes");
             member.stop();
             assertThat(member.log()).contains("\"name\":\"edited\"",
                     "kept: /var/lib/jangada jangada 700",

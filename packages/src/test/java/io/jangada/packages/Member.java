@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /** A command that runs a member, in an environment that has nothing but a PATH and the given variables. */
 final class Member implements AutoCloseable {
+    private static final String PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1).build();
@@ -31,7 +32,7 @@ final class Member implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().clear();
-        builder.environment().put("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+        builder.environment().put("PATH", PATH);
         builder.environment().putAll(variables);
         process = builder.start();
     }
@@ -89,6 +90,23 @@ final class Member implements AutoCloseable {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .filter(one -> one.info().command().orElse("").endsWith("/java")).findFirst()
                 .orElseThrow();
+    }
+
+    /** Runs {@code script} as root, with the files and the network that the member sees. It must succeed. */
+    String beside(String script) throws IOException, InterruptedException {
+        return Programs.run("nsenter", "--target", Long.toString(process.pid()), "--mount", "--net",
+                "--root", "--wd", "env", "-i", "PATH=" + PATH, "bash", "-ec", script);
+    }
+
+    /** Waits until the log has {@code text}. */
+    void awaitLog(String text) throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        boolean mayCome = true;
+        while (mayCome && !log().contains(text)) {
+            mayCome = !process.waitFor(100, TimeUnit.MILLISECONDS)
+                    && System.nanoTime() - endNanos < 0;
+        }
+        assertThat(log()).contains(text);
     }
 
     /** The number of the user that the JVM runs as. */

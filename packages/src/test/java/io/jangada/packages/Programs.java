@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Runs the machine's programs. */
 final class Programs {
-    /** All writes go to memory, and the mounts end with the command. The packages are in /mnt. */
+    /** All writes go to memory, and the mounts end with the command. The packages are in /mnt, and the folder's parent is /srv. */
     private static final String COPY_OF_THE_MACHINE = """
             folder=$1 packages=$2; shift 2
             mount -t tmpfs none "$folder"
@@ -21,6 +21,8 @@ final class Programs {
             mount -t overlay none -o lowerdir=/,upperdir=upper,workdir=work root
             for one in dev proc sys; do mount --rbind "/$one" "root/$one"; done
             mount --bind -o ro "$packages" root/mnt
+            mkdir -p root/srv
+            mount --bind "${folder%/*}" root/srv
             exec chroot root "$@"
             """;
 
