@@ -106,7 +106,8 @@ record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest
                     });
         }
         AuthState now = access.state();
-        if (now.enabled()
+        // A caller without a token has no revision that could be old. It gets here only if it has read no key (etcd: doSerialize).
+        if (now.enabled() && caller.authRevision() != 0
                 && Long.compareUnsigned(caller.authRevision(), now.revision()) < 0) {
             throw new RequestRejected(EtcdError.AUTH_OLD_REVISION);
         }

@@ -107,6 +107,7 @@ class TxnCallTest {
                     .setAuthEnable(AuthEnableRequest.getDefaultInstance()));
             Caller before = new Caller("u", auth.state().revision());
             assertThat(refusal(access, Caller.ANONYMOUS)).isEqualTo(EtcdError.USER_EMPTY);
+            TxnCall.requirePermission(access, Caller.ANONYMOUS, List.of());
             assertThat(refusal(access, before)).isEqualTo(EtcdError.PERMISSION_DENIED);
 
             apply(applier, InternalRaftRequest.newBuilder().setHeader(Caller.MEMBER.header())
