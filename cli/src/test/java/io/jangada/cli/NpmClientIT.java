@@ -39,6 +39,7 @@ class NpmClientIT {
                             keys
                             transactions
                             watches
+                            longHistories
                             leases
                             locksAndElections
                             maintenance

@@ -60,6 +60,21 @@ async function watches() {
   await watcher.cancel();
 }
 
+// After a lost connection, this client resumes at lastRevision(). That must not skip events of a history that takes several answers.
+async function longHistories() {
+  const revisions = [];
+  for (let i = 0; i < 8; i++) {
+    revisions.push((await client.put('long').value(Buffer.alloc(1 << 18))).header.revision);
+  }
+  const watcher = client.watch().key('long').startRevision(revisions[0]).watcher();
+  const [answer, resumesAt] = await new Promise((resolve) => {
+    watcher.once('data', (first) => resolve([first, watcher.lastRevision()]));
+  });
+  assert.equal(resumesAt, revisions[answer.events.length]);
+  await watcher.cancel();
+  await client.delete().key('long');
+}
+
 async function leases() {
   const lease = client.lease(30);
   await lease.put('leased').value('here');
@@ -151,7 +166,7 @@ async function usersAndRoles() {
 }
 
 (async () => {
-  for (const part of [keys, transactions, watches, leases, locksAndElections, maintenance, cluster, usersAndRoles]) {
+  for (const part of [keys, transactions, watches, longHistories, leases, locksAndElections, maintenance, cluster, usersAndRoles]) {
     await part();
     console.log(part.name);
   }

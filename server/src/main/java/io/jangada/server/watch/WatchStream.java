@@ -19,6 +19,7 @@ import io.jangada.server.apply.KvMessages;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.calls.internal.ResumingClients;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ final class WatchStream implements WatchMemory.Holder {
     private final WatchStreams all;
     private final WatchMemory memory;
     private final Optional<WatchResponse> reset;
+    private final boolean resumesFromHeader = ResumingClients.resumesFromHeader();
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     /** The number of handled requests for which the client has not yet been allowed to send new ones. */
     private int handled;
@@ -337,12 +339,17 @@ final class WatchStream implements WatchMemory.Holder {
                 return true;
             }
             sentEvents = true;
-            WatchResponse.Builder all = response(id, batch.revision());
+            WatchResponse.Builder all = response(id, headerRevision(batch));
             for (io.jangada.mvcc.Event event : batch.events()) {
                 all.addEvents(message(event));
             }
             send(all.build());
             return true;
+        }
+
+        /* Events from the history come with the store's newest revision (etcd: syncWatchers). */
+        private long headerRevision(WatchBatch batch) {
+            return resumesFromHeader || isSynced() ? batch.revision() : member.store().revision();
         }
 
         private Event message(io.jangada.mvcc.Event event) {

@@ -107,6 +107,16 @@ class WatchStreamTest {
         assertThat(progress()).containsExactly(listed + 1, listed + 1);
     }
 
+    @Test
+    void eventsFromTheHistoryComeWithTheNewestRevision() {
+        for (int i = 0; i < 2_500; i++) {
+            put(i % 100 == 0 ? "k" : "other");
+        }
+        create(1);
+        assertThat(client.told()).hasSizeGreaterThan(1)
+                .extracting(told -> told.getHeader().getRevision()).containsOnly(store.revision());
+    }
+
     /** If a client loses its stream before the first event, some clients continue after the revision that they got at creation. */
     @Test
     void creationOfAPastWatcherReportsTheRevisionBeforeItsStart() {
