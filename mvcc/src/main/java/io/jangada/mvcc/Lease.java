@@ -17,24 +17,27 @@ public record Lease(long id, long ttlSeconds) {
 
     private static final int ID = 1;
     private static final int TTL = 2;
+    private static final int REMAINING_TTL = 3;
     private static final int GRANT_INDEX = 15;
 
     /** Encodes this as {@code leasepb.Lease}. */
     ByteString encode() {
-        return encode(0);
+        return encode(0, 0);
     }
 
-    /** The same, with a field of our own for {@code grantIndex} unless that is 0. */
-    ByteString encode(long grantIndex) {
+    /** The same, with a checkpoint and a field of our own for {@code grantIndex}. Leaves out each that is 0. */
+    ByteString encode(long grantIndex, long remainingSeconds) {
         byte[] bytes = new byte[CodedOutputStream.computeInt64Size(ID, id)
                 + CodedOutputStream.computeInt64Size(TTL, ttlSeconds)
-                + (grantIndex == 0
-                        ? 0
-                        : CodedOutputStream.computeInt64Size(GRANT_INDEX, grantIndex))];
+                + optionalSize(REMAINING_TTL, remainingSeconds)
+                + optionalSize(GRANT_INDEX, grantIndex)];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
             out.writeInt64(ID, id);
             out.writeInt64(TTL, ttlSeconds);
+            if (remainingSeconds != 0) {
+                out.writeInt64(REMAINING_TTL, remainingSeconds);
+            }
             if (grantIndex != 0) {
                 out.writeInt64(GRANT_INDEX, grantIndex);
             }
@@ -43,6 +46,10 @@ public record Lease(long id, long ttlSeconds) {
             throw new IllegalStateException("encoding into an array of the right size", impossible);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    private static int optionalSize(int field, long value) {
+        return value == 0 ? 0 : CodedOutputStream.computeInt64Size(field, value);
     }
 
     static Lease decode(ByteString bytes) {
@@ -54,13 +61,17 @@ public record Lease(long id, long ttlSeconds) {
         return numbers(bytes)[GRANT_INDEX];
     }
 
+    static long remainingSeconds(ByteString bytes) {
+        return numbers(bytes)[REMAINING_TTL];
+    }
+
     private static long[] numbers(ByteString bytes) {
         CodedInputStream in = bytes.newCodedInput();
         long[] numbers = new long[GRANT_INDEX + 1];
         try {
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 switch (tag >>> 3) {
-                    case ID, TTL, GRANT_INDEX -> numbers[tag >>> 3] = in.readInt64();
+                    case ID, TTL, REMAINING_TTL, GRANT_INDEX -> numbers[tag >>> 3] = in.readInt64();
                     default -> in.skipField(tag);
                 }
             }

@@ -92,6 +92,18 @@ public final class LeaseClock {
         }
     }
 
+    /**
+     * Lets a lease expire {@code remainingSeconds} after {@code fromNanos}, unless it expires
+     * earlier anyway. A renewal still gives it its full time.
+     */
+    public void shorten(long id, long remainingSeconds, long fromNanos) {
+        Deadline deadline = byId.get(id);
+        long nanos = fromNanos + TimeUnit.SECONDS.toNanos(remainingSeconds);
+        if (deadline != null && nanos < deadline.nanos) {
+            set(new Deadline(nanos, id, deadline.ttlSeconds, deadline.isExpired));
+        }
+    }
+
     /** Removes the deadline of a revoked lease. */
     public void revoked(long id) {
         Deadline deadline = byId.remove(id);

@@ -7,6 +7,7 @@ import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -93,6 +94,11 @@ public final class ReadView implements AutoCloseable {
     /** All leases, in ascending order of unsigned IDs. */
     public List<Lease> leases() {
         return reads.leases();
+    }
+
+    /** By ID, the remaining seconds of the leases that have a {@linkplain WriteTxn#checkpointLease checkpoint}. */
+    public Map<Long, Long> leaseCheckpoints() {
+        return reads.leaseCheckpoints();
     }
 
     /**

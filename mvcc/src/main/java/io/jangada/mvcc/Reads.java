@@ -9,7 +9,9 @@ import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -254,6 +256,20 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             }
         }
         return leases;
+    }
+
+    Map<Long, Long> leaseCheckpoints() {
+        Map<Long, Long> checkpoints = new LinkedHashMap<>();
+        try (Cursor rows = reader.cursor(Table.LEASE, ByteString.EMPTY, ByteString.EMPTY)) {
+            for (; rows.isValid(); rows.next()) {
+                ByteString stored = rows.value();
+                long seconds = Lease.remainingSeconds(stored);
+                if (seconds != 0) {
+                    checkpoints.put(Lease.decode(stored).id(), seconds);
+                }
+            }
+        }
+        return checkpoints;
     }
 
     List<ByteString> leaseKeys(long id) {

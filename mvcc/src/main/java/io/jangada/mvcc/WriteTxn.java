@@ -204,7 +204,7 @@ public final class WriteTxn {
         if (reads().lease(id).isPresent()) {
             throw new LeaseExistsException(id);
         }
-        changes.put(Table.LEASE, Rows.number(id), new Lease(id, ttlSeconds).encode(grantIndex));
+        changes.put(Table.LEASE, Rows.number(id), new Lease(id, ttlSeconds).encode(grantIndex, 0));
         leases++;
     }
 
@@ -212,6 +212,22 @@ public final class WriteTxn {
     public long leaseGrantIndex(long id) {
         checkLive();
         return reader.get(Table.LEASE, Rows.number(id)).map(Lease::grantIndex).orElse(0L);
+    }
+
+    /**
+     * Stores the remaining time of the lease {@code id}. Does nothing if there is no such lease.
+     *
+     * @param remainingSeconds a value that is not above 0 and below the lease's time to live
+     *     removes the checkpoint
+     */
+    public void checkpointLease(long id, long remainingSeconds) {
+        checkLive();
+        reader.get(Table.LEASE, Rows.number(id)).ifPresent(stored -> {
+            Lease lease = Lease.decode(stored);
+            boolean shortens = remainingSeconds > 0 && remainingSeconds < lease.ttlSeconds();
+            changes.put(Table.LEASE, Rows.number(id),
+                    lease.encode(Lease.grantIndex(stored), shortens ? remainingSeconds : 0));
+        });
     }
 
     /**

@@ -4,6 +4,7 @@ package io.jangada.server;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerOptions;
 import java.nio.file.Path;
 
 /** A cluster of one member in this process, on free ports, with a connection to it. */
@@ -23,7 +24,12 @@ public final class OneMember implements AutoCloseable {
 
     /** Starts a member with {@code config}. */
     public static OneMember start(ServerConfig config) throws Exception {
-        EtcdServer server = EtcdServer.start(config);
+        return start(config, ServerOptions.DEFAULT);
+    }
+
+    /** The same with other options than the defaults. */
+    public static OneMember start(ServerConfig config, ServerOptions options) throws Exception {
+        EtcdServer server = EtcdServer.start(config, options);
         server.ready().get();
         return new OneMember(server, NettyChannelBuilder
                 .forAddress("127.0.0.1", server.clientAddresses().getFirst().getPort())

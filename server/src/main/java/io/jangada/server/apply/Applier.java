@@ -338,6 +338,9 @@ public final class Applier implements StateMachine<ApplyResult> {
         if (request.hasLeaseRevoke()) {
             return revoke(batch, entry, request, effects);
         }
+        if (request.hasLeaseCheckpoint() && rules.hasLeaseCheckpoints()) {
+            return inTxn(batch, txn -> new LeaseApplier(txn, rules, entry).checkpoint(request));
+        }
         if (request.hasAlarm()) {
             return alarm(batch, request.getAlarm(), request.getHeader(), effects);
         }

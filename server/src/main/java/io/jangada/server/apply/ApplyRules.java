@@ -83,6 +83,11 @@ record ApplyRules(int version, long smallestBytes) {
         return version >= THIRD;
     }
 
+    /** Whether an entry can store the remaining times of leases. */
+    boolean hasLeaseCheckpoints() {
+        return version >= AppliedRecord.LEASE_CHECKPOINTS_VERSION;
+    }
+
     /** Whether an entry can set the grace of the quota. */
     boolean hasQuotaGrace() {
         return version >= GraceRecord.FIRST_VERSION;

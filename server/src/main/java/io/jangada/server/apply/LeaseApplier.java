@@ -3,6 +3,8 @@ package io.jangada.server.apply;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseCheckpoint;
+import io.jangada.api.etcd.LeaseCheckpointResponse;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrantResponse;
 import io.jangada.api.etcd.LeaseRevokePart;
@@ -12,7 +14,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.server.error.EtcdError;
 
 /**
- * Applies one grant or revocation in an open transaction of the store. Apply loop.
+ * Applies one grant, revocation or set of checkpoints in an open transaction of the store. Apply loop.
  *
  * @param entry that has the request
  */
@@ -37,8 +39,7 @@ record LeaseApplier(WriteTxn txn, ApplyRules rules, EntryId entry) {
     /** Returns a {@link LeaseRevokeResponse} if the lease has ended, and a {@link LeaseRevokePart} if it has more keys. */
     MessageLite revoke(InternalRaftRequest request) {
         long id = request.getLeaseRevoke().getID();
-        if (request.getGrantIndexMax() != 0
-                && txn.leaseGrantIndex(id) > request.getGrantIndexMax()) {
+        if (isGrantedLater(id, request)) {
             throw new RequestRejected(EtcdError.LEASE_NOT_FOUND);
         }
         if (txn.revokeLease(id, rules.revokedKeys(request))) {
@@ -46,5 +47,21 @@ record LeaseApplier(WriteTxn txn, ApplyRules rules, EntryId entry) {
         }
         rules.requireKnown(entry);
         return LeaseRevokePart.newBuilder().setIndex(entry.index()).build();
+    }
+
+    /** Skips leases that have ended since the proposal (etcd: lessor.Checkpoint). */
+    LeaseCheckpointResponse checkpoint(InternalRaftRequest request) {
+        for (LeaseCheckpoint one : request.getLeaseCheckpoint().getCheckpointsList()) {
+            if (!isGrantedLater(one.getID(), request)) {
+                txn.checkpointLease(one.getID(), one.getRemainingTTL());
+            }
+        }
+        return LeaseCheckpointResponse.getDefaultInstance();
+    }
+
+    /** Whether {@code request} means an earlier lease with the same ID. */
+    private boolean isGrantedLater(long id, InternalRaftRequest request) {
+        return request.getGrantIndexMax() != 0
+                && txn.leaseGrantIndex(id) > request.getGrantIndexMax();
     }
 }

@@ -44,7 +44,7 @@ public final class FlagTable {
             enable-grpc-gateway | bool | true | used | Serves the API as JSON, too.
             raft-read-timeout | duration | 5s | ignored | members notice a lost connection by their own pings
             raft-write-timeout | duration | 5s | ignored | members notice a lost connection by their own pings
-            feature-gates | string | | used | InitialCorruptCheck and CompactHashCheck, as NAME=true,NAME=false. Other gates of etcd have no effect; unknown ones are refused.
+            feature-gates | string | | used | InitialCorruptCheck, CompactHashCheck and LeaseCheckpoint, as NAME=true,NAME=false. Other gates of etcd have no effect; unknown ones are refused.
             # Clustering
             initial-advertise-peer-urls | urls | http://localhost:2380 | used | How other members reach this one: the same address as in --initial-cluster.
             initial-cluster | string | | used | All members of a new cluster, as NAME=URL,...; only this one if not given.
@@ -150,8 +150,8 @@ public final class FlagTable {
             # Of earlier versions of etcd
             initial-corrupt-check | bool | false | used | Compares the data with other members at the start; a member that differs does not start.
             compact-hash-check-enabled | bool | false | used | Hashes the history at each compaction, and compares the hashes.
-            experimental-enable-lease-checkpoint | bool | false | ignored | a new leader gives leases their whole time again
-            experimental-enable-lease-checkpoint-persist | bool | false | ignored | a new leader gives leases their whole time again
+            experimental-enable-lease-checkpoint | bool | false | used | Stores the remaining times of leases, so that a new leader does not give them their full time again.
+            experimental-enable-lease-checkpoint-persist | bool | false | ignored | checkpoints of leases are always durable
             experimental-enable-v2v3 | string | | ignored | there is no v2 API
             experimental-stop-grpc-service-on-defrag | bool | false | ignored | the member serves during a defragmentation
             experimental-txn-mode-write-with-shared-buffer | bool | true | ignored | it belongs to etcd's database

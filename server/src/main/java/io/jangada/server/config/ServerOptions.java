@@ -1,18 +1,27 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
+import java.time.Duration;
+
 /**
  * The settings of a member beside its {@link ServerConfig}. That record cannot get more components without breaking its users; this class can
  * get more methods. Immutable.
  */
 public final class ServerOptions {
     /** The defaults of the flags. */
-    public static final ServerOptions DEFAULT = new ServerOptions(1L << 30);
+    public static final ServerOptions DEFAULT = new ServerOptions(1L << 30, Duration.ZERO);
+
+    /** The interval with the gate LeaseCheckpoint (etcd: defaultLeaseCheckpointInterval). */
+    private static final Duration GATE_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofDays(1);
 
     private final long walBytesMax;
+    private final Duration leaseCheckpointInterval;
 
-    private ServerOptions(long walBytesMax) {
+    private ServerOptions(long walBytesMax, Duration leaseCheckpointInterval) {
         this.walBytesMax = walBytesMax;
+        this.leaseCheckpointInterval = leaseCheckpointInterval;
     }
 
     /**
@@ -21,7 +30,10 @@ public final class ServerOptions {
      * @throws ConfigException if a value is malformed or out of range
      */
     public static ServerOptions of(FlagValues flags) throws ConfigException {
-        return DEFAULT.withWalBytesMax(flags.number("max-wal-bytes"));
+        boolean hasCheckpoints = flags.bool("experimental-enable-lease-checkpoint")
+                || FeatureGates.parse(flags.text("feature-gates")).isOn("LeaseCheckpoint");
+        return DEFAULT.withWalBytesMax(flags.number("max-wal-bytes"))
+                .withLeaseCheckpointInterval(hasCheckpoints ? GATE_INTERVAL : Duration.ZERO);
     }
 
     /**
@@ -42,6 +54,28 @@ public final class ServerOptions {
         if (value < 0) {
             throw new ConfigException("--max-wal-bytes is " + value + ", below 0");
         }
-        return new ServerOptions(value);
+        return new ServerOptions(value, leaseCheckpointInterval);
+    }
+
+    /**
+     * The time without a renewal after which the leader stores a lease's remaining time. Default: 0, for never. The feature gate
+     * {@code LeaseCheckpoint} sets 5 minutes.
+     */
+    public Duration leaseCheckpointInterval() {
+        return leaseCheckpointInterval;
+    }
+
+    /**
+     * These options with another {@link #leaseCheckpointInterval}.
+     *
+     * @throws ConfigException if {@code value} is neither 0 nor from a second to a day
+     */
+    public ServerOptions withLeaseCheckpointInterval(Duration value) throws ConfigException {
+        if (!value.isZero()
+                && (value.compareTo(INTERVAL_MIN) < 0 || value.compareTo(INTERVAL_MAX) > 0)) {
+            throw new ConfigException("the interval of lease checkpoints is " + value
+                    + ", must be 0 or from a second to a day");
+        }
+        return new ServerOptions(walBytesMax, value);
     }
 }

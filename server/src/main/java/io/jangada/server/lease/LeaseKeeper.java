@@ -4,6 +4,7 @@ package io.jangada.server.lease;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseRevokePart;
 import io.jangada.api.etcd.LeaseRevokeRequest;
+import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.LeaseClock;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
@@ -12,20 +13,25 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.internal.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the expiry of leases while this member leads, and revokes expired leases through the log. A revocation takes effect only in this
  * leader's term. So a leader that was deposed without knowing it cannot end leases that its successor has renewed. The server loop owns all
  * state; any thread may call the methods.
+ *
+ * <p>A new leader gives each lease its full time, or the time of its {@linkplain Checkpoints checkpoint}.
  */
 public final class LeaseKeeper {
     private static final long CHECK_NANOS = Duration.ofMillis(500).toNanos();
@@ -36,20 +42,41 @@ public final class LeaseKeeper {
     private final LeaseClock clock = new LeaseClock(Duration.ofSeconds(3).toNanos());
     private final LongAdder renewals = new LongAdder();
     private final LongAdder expirations = new LongAdder();
+    private final CheckpointSchedule schedule;
     private @Nullable LocalMember member;
+    /** Present while this member leads and has applied the log up to {@link #inheritedIndex}. */
+    private @Nullable Checkpoints checkpoints;
+    /** No entry of an earlier term than {@link #term} comes after this index. */
+    private long inheritedIndex;
     /** The term in which the deadlines were computed. */
     private long term;
     /** The time at which the next check is due. */
     private long dueNanos;
 
     /**
-     * A keeper on {@code loop}, without leases.
+     * A keeper on {@code loop}, without leases. It stores no checkpoints.
      *
      * @param time the clock for the deadlines
      */
     public LeaseKeeper(EventLoop loop, Clock time) {
+        this(loop, time, Duration.ZERO);
+    }
+
+    /**
+     * A keeper that stores the remaining time of each lease that nobody has renewed for {@code checkpointInterval}. With 0 it stores none,
+     * but still follows the checkpoints of earlier leaders.
+     *
+     * @throws IllegalArgumentException if the interval is negative
+     */
+    public LeaseKeeper(EventLoop loop, Clock time, Duration checkpointInterval) {
         this.loop = loop;
         this.time = time;
+        this.schedule = new CheckpointSchedule(clock, time, checkpointInterval);
+    }
+
+    /** Whether this keeper stores checkpoints while its member leads. */
+    public boolean storesCheckpoints() {
+        return schedule.isOn();
     }
 
     /** Starts to check for expired leases. */
@@ -67,13 +94,13 @@ public final class LeaseKeeper {
             return;
         }
         postponeAfterStall();
-        if (status.isLeader() && (!clock.isLeading() || status.term() != term)) {
-            promote(of, status.term());
-        } else if (!status.isLeader()) {
-            clock.demote();
-        }
+        followRole();
         long applied = status.applied();
-        loop.execute(() -> revokeExpired(of, applied)); // Behind the grants and revocations up to that index.
+        loop.execute(() -> { // Behind the grants and revocations up to that index.
+            maybeLoadCheckpoints(of, applied);
+            revokeExpired(of, applied);
+            storeCheckpoints(of, applied);
+        });
         dueNanos = time.nanos() + CHECK_NANOS;
         loop.schedule(() -> check(of), CHECK_NANOS);
     }
@@ -111,63 +138,118 @@ public final class LeaseKeeper {
         }
     }
 
-    private void promote(LocalMember of, long inTerm) {
-        term = inTerm;
+    private void followRole() {
+        LocalMember of = member;
+        if (of == null) {
+            return;
+        }
+        RaftStatus status = of.status();
+        if (!status.isLeader() || status.stopped()) {
+            demote();
+        } else if (!clock.isLeading() || status.term() != term) {
+            demote();
+            promote(of, status);
+        }
+    }
+
+    private void promote(LocalMember of, RaftStatus status) {
+        term = status.term();
+        inheritedIndex = status.last().index();
         try (ReadView view = of.store().view()) {
-            clock.promote(view.leases(), time.nanos(),
-                    Duration.ofMillis(of.config().electionTimeoutMillis()).toNanos());
+            List<Lease> leases = view.leases();
+            clock.promote(leases, time.nanos(), electionNanos(of));
+            leases.forEach(lease -> schedule.restart(lease.id()));
+        }
+    }
+
+    private static long electionNanos(LocalMember of) {
+        return Duration.ofMillis(of.config().electionTimeoutMillis()).toNanos();
+    }
+
+    private void demote() {
+        clock.demote();
+        schedule.clear();
+        if (checkpoints != null) {
+            checkpoints.end();
+            checkpoints = null;
+        }
+    }
+
+    /* At its election, a leader's store may still have a checkpoint that a later entry removes for a renewal, or lack one that a later
+     * entry stores. So the leader reads them only after it has applied all entries of its predecessors. */
+    private void maybeLoadCheckpoints(LocalMember of, long applied) {
+        if (checkpoints != null || !clock.isLeading() || applied < inheritedIndex
+                || of.status().stopped()) {
+            return;
+        }
+        try (ReadView view = of.store().view()) {
+            Map<Long, Long> stored = view.leaseCheckpoints();
+            long fromNanos = time.nanos() + electionNanos(of);
+            stored.forEach((id, seconds) -> clock.shorten(id, seconds, fromNanos));
+            checkpoints = new Checkpoints(of, loop, term, schedule, stored.keySet());
+        }
+    }
+
+    private void storeCheckpoints(LocalMember of, long applied) {
+        if (checkpoints == null || !schedule.isAnyDue() || of.status().stopped()) {
+            return;
+        }
+        try (ReadView view = of.store().view()) {
+            if (AppliedRecord.version(view) >= AppliedRecord.LEASE_CHECKPOINTS_VERSION) {
+                checkpoints.storeDue(applied);
+            }
         }
     }
 
     /** This member has become the leader, or is no longer. */
     public void leadershipChanged() {
-        loop.execute(() -> {
-            LocalMember present = member;
-            RaftStatus status = present == null ? null : present.status();
-            if (present != null && status != null && status.isLeader() && !status.stopped()) {
-                promote(present, status.term());
-            } else {
-                clock.demote();
-            }
-        });
+        loop.execute(this::followRole);
     }
 
     /** Lets all leases that this member tracks as the leader expire earlier by {@code span}: for tests that cannot wait. */
     public void advance(Duration span) {
         loop.execute(() -> {
-            LocalMember present = member;
-            /* A new leader may start its deadlines only at the next check, and would then give each lease its full time. */
-            if (present != null && !clock.isLeading()) {
-                RaftStatus status = present.status();
-                if (status.isLeader() && !status.stopped()) {
-                    promote(present, status.term());
-                }
-            }
+            followRole(); // A new leader may start its deadlines only at the next check, and would then give each lease its full time.
             clock.postpone(-span.toNanos());
+            schedule.advance(span.toNanos());
         });
     }
 
     /** A lease was granted. */
     public void granted(long id, long ttlSeconds) {
-        loop.execute(() -> clock.granted(id, ttlSeconds, time.nanos()));
+        loop.execute(() -> {
+            clock.granted(id, ttlSeconds, time.nanos());
+            schedule.restart(id);
+        });
     }
 
     /** A lease was revoked. */
     public void revoked(long id) {
-        loop.execute(() -> clock.revoked(id));
+        loop.execute(() -> {
+            clock.revoked(id);
+            schedule.restart(id);
+            if (checkpoints != null) {
+                checkpoints.revoked(id);
+            }
+        });
     }
 
     /**
-     * Renews a lease. If the lease has expired and its revocation is in progress, the outcome is open: should the revocation be lost, the
-     * next leader gives the lease its full time again.
+     * Renews a lease. If the lease has a checkpoint, the answer waits until the log has removed it. If the lease has expired and its
+     * revocation is in progress, the outcome is open: should the revocation be lost, the next leader gives the lease more time.
      *
      * @param answer gets the lease's TTL in seconds, or nothing if the lease does not exist; the server loop calls it
-     * @param unknown runs instead if this member does not lead, or the lease is being revoked: ask again. The server loop calls it
+     * @param unknown runs instead if this member does not lead yet or any more, the lease is being revoked, or its checkpoint could not be
+     *     removed: ask again. The server loop calls it
      */
     public void renew(long id, Consumer<OptionalLong> answer, Runnable unknown) {
-        ask(() -> clock.renew(id, time.nanos()), seconds -> {
+        whenLeading(ofTerm -> {
+            OptionalLong seconds = clock.renew(id, time.nanos());
+            schedule.restart(id);
             if (seconds.isEmpty() && clock.remainingNanos(id, time.nanos()).isPresent()) {
                 unknown.run();
+            } else if (ofTerm.mayExist(id)) {
+                ofTerm.remove(id, () -> renew(id, answer, unknown), unknown);
             } else {
                 renewals.add(seconds.isPresent() ? 1 : 0);
                 answer.accept(seconds);
@@ -192,16 +274,22 @@ public final class LeaseKeeper {
      * @param notLeading runs instead if this member does not lead, and so cannot know; the server loop calls it
      */
     public void remaining(long id, Consumer<OptionalLong> answer, Runnable notLeading) {
-        ask(() -> clock.remainingNanos(id, time.nanos()), answer, notLeading);
+        whenLeading(ignored -> answer.accept(clock.remainingNanos(id, time.nanos())), notLeading);
     }
 
-    private void ask(Supplier<OptionalLong> question, Consumer<OptionalLong> answer,
-            Runnable notLeading) {
+    private void whenLeading(Consumer<Checkpoints> task, Runnable notLeading) {
         loop.execute(() -> {
-            if (clock.isLeading()) {
-                answer.accept(question.get());
-            } else {
+            LocalMember of = member;
+            if (checkpoints != null) {
+                task.accept(checkpoints);
+            } else if (of == null || !clock.isLeading()) {
                 notLeading.run();
+            } else {
+                long applied = of.status().applied();
+                loop.execute(() -> { // Behind the grants and revocations up to that index.
+                    maybeLoadCheckpoints(of, applied);
+                    Optional.ofNullable(checkpoints).ifPresentOrElse(task, notLeading);
+                });
             }
         });
     }

@@ -176,6 +176,7 @@ public final class ServerMetrics {
                 .labelNames("name", "stage").withoutExemplars().register(registry);
         gates.labelValues("CompactHashCheck", "ALPHA").set(corruption.compactHashCheck() ? 1 : 0);
         gates.labelValues("InitialCorruptCheck", "ALPHA").set(corruption.initialCheck() ? 1 : 0);
+        gates.labelValues("LeaseCheckpoint", "ALPHA").set(leases.storesCheckpoints() ? 1 : 0);
     }
 
     /** Adds the methods of {@code served}, with the value 0. Call it once. */

@@ -275,6 +275,20 @@ class FlagsTest {
     }
 
     @Test
+    void gateOrFormerFlagTurnsLeaseCheckpointsOn() throws Exception {
+        for (String on : List.of("--feature-gates=LeaseCheckpoint=true",
+                "--feature-gates=AllAlpha=true", "--experimental-enable-lease-checkpoint")) {
+            assertThat(ServerOptions.of(values(on)).withWalBytesMax(1).leaseCheckpointInterval())
+                    .as(on).hasMinutes(5);
+        }
+        assertThat(ServerOptions.of(values()).leaseCheckpointInterval()).isZero();
+        for (Duration bad : List.of(Duration.ofMillis(999), Duration.ofHours(25))) {
+            assertThatThrownBy(() -> ServerOptions.DEFAULT.withLeaseCheckpointInterval(bad))
+                    .hasMessageContainingAll(bad.toString(), "from a second to a day");
+        }
+    }
+
+    @Test
     void badWalLimitIsReportedWithItsValue() {
         assertThatThrownBy(() -> ServerOptions.of(values("--max-wal-bytes=-1")))
                 .isInstanceOf(ConfigException.class).hasMessage("--max-wal-bytes is -1, below 0");

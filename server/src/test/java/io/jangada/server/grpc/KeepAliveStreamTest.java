@@ -9,6 +9,7 @@ import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.network.LoopbackHub;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.StreamClient;
@@ -20,6 +21,8 @@ import io.jangada.server.lease.CommittedCommands;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,12 +33,14 @@ class KeepAliveStreamTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final long LEASE = 7;
     private static final long TTL_SECONDS = 2;
+    private static final List<Long> IDS = List.of(1L, 2L);
 
     private final VirtualMember virtual = new VirtualMember();
     private final VirtualEventLoops loops = virtual.loops();
     private final StreamClient<LeaseKeepAliveResponse> client = new StreamClient<>();
     private final MvccStore store = MvccStore.open(new MemoryBackend());
     private final LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+    private final List<LocalMember> members = new ArrayList<>();
     @SuppressWarnings("NullAway.Init") // Set before the tests.
     private KeepAliveStream stream;
 
@@ -46,15 +51,26 @@ class KeepAliveStreamTest {
         txn.grantLease(LEASE, TTL_SECONDS);
         txn.commit();
         batch.commit();
-        LocalMember member = virtual.start(store, new CommittedCommands());
+        LoopbackHub hub = new LoopbackHub();
+        for (long id : IDS) {
+            members.add(virtual.startOn(hub, id, IDS, store, new CommittedCommands()));
+        }
+        LocalMember member = members.getFirst();
         keeper.start(member);
-        assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
-        keeper.leadershipChanged();
+        elect(member);
         LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
         stream = new KeepAliveStream(member,
                 new LeaderCalls(member, desk, (peer, question, patience) -> CompletableFuture
                         .completedFuture(new AskResult.Refused())),
                 client);
+    }
+
+    private void elect(LocalMember next) {
+        assertThat(loops.runUntil(() -> next.status().leader() != 0, LONG)).isTrue();
+        var ignored = members.get(IDS.indexOf(next.status().leader())).node()
+                .transferLeadership(next.memberId());
+        assertThat(loops.runUntil(() -> next.status().isLeader(), LONG)).isTrue();
+        keeper.leadershipChanged();
     }
 
     @AfterEach
@@ -85,9 +101,19 @@ class KeepAliveStreamTest {
     @Test
     void leaseExtendedByTheNextLeaderIsRenewed() {
         renewWhileItIsRevoked();
-        keeper.leadershipChanged();
+        elect(members.getLast());
+        elect(members.getFirst());
         assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
         assertThat(client.told().getFirst().getTTL()).isEqualTo(TTL_SECONDS);
+    }
+
+    /** A revocation of this term may still take effect. */
+    @Test
+    void lateNoticeOfTheSameElectionRevivesNoLease() {
+        renewWhileItIsRevoked();
+        keeper.leadershipChanged();
+        loops.runFor(Duration.ofSeconds(1));
+        assertThat(client.told()).isEmpty();
     }
 
     /** Renews a lease during its revocation. Committed entries have no effect here, so the lease stays. */

@@ -24,6 +24,8 @@ public final class AppliedRecord {
     public static final int UNKNOWN_VERSION = 0;
     /** The version of a state that has no record, and of a restored one. */
     public static final int DEFAULT_VERSION = 2;
+    /** The first version in which leases may have checkpoints. */
+    public static final int LEASE_CHECKPOINTS_VERSION = 3;
     private static final int LISTS = 4;
 
     private AppliedRecord() {}

@@ -1,0 +1,143 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.lease;
+
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseCheckpoint;
+import io.jangada.api.etcd.LeaseCheckpointRequest;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.member.LocalMember;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Stores the remaining times of leases through the log, and removes them before renewals (ADR 22). Serves one term of a leader. Server
+ * loop.
+ *
+ * <p>The next leader trusts a checkpoint. So no client may learn of a renewal while an older checkpoint is stored, or may still be
+ * committed. A lease therefore counts as having one from the proposal on, whatever its outcome, until a later removal is applied. Only one
+ * entry is under way at a time, and the log has a leader's own entries in the order of their proposals.
+ */
+final class Checkpoints {
+    /** The number of leases in one entry; each takes at most 19 bytes. */
+    static final int LEASES_PER_ENTRY = 256;
+    /** The number of renewals that may wait for a removal. */
+    static final int WAITING_MAX = 65_536;
+
+    private final LocalMember member;
+    private final EventLoop loop;
+    private final long term;
+    private final CheckpointSchedule schedule;
+    private final Set<Long> mayBeStored;
+    /** By lease, the longest waiting first. */
+    private final Map<Long, List<Renewal>> waiting = new LinkedHashMap<>();
+    private int waitingCount;
+    /** The schedule knows all grants and revocations up to this index; 0 while no checkpoint may be stored. */
+    private long knownIndex;
+    private boolean isProposing;
+
+    private record Renewal(Runnable removed, Runnable failed) {}
+
+    /** Begins with the leases that have a checkpoint after all entries of earlier terms: {@code stored}. */
+    Checkpoints(LocalMember member, EventLoop loop, long term, CheckpointSchedule schedule,
+            Set<Long> stored) {
+        this.member = member;
+        this.loop = loop;
+        this.term = term;
+        this.schedule = schedule;
+        this.mayBeStored = new HashSet<>(stored);
+    }
+
+    /** Stores the checkpoints that are due. They spare leases that were granted after the index {@code applied}. */
+    void storeDue(long applied) {
+        knownIndex = applied;
+        proposeNext();
+    }
+
+    /** Whether the lease has a checkpoint, or may get one from an earlier proposal. */
+    boolean mayExist(long id) {
+        return mayBeStored.contains(id);
+    }
+
+    /** Removes the checkpoint of a lease. Then runs {@code removed}, or {@code failed} if the checkpoint may still exist. */
+    void remove(long id, Runnable removed, Runnable failed) {
+        if (waitingCount == WAITING_MAX) {
+            failed.run();
+            return;
+        }
+        waitingCount++;
+        waiting.computeIfAbsent(id, ignored -> new ArrayList<>()).add(new Renewal(removed, failed));
+        proposeNext();
+    }
+
+    /** A lease was revoked, and its checkpoint with it. */
+    void revoked(long id) {
+        mayBeStored.remove(id);
+    }
+
+    /** The term is over: proposes nothing more. */
+    void end() {
+        knownIndex = 0;
+        failWaiting();
+    }
+
+    private void proposeNext() {
+        if (isProposing) {
+            return;
+        }
+        if (!waiting.isEmpty()) {
+            List<LeaseCheckpoint> removals = waiting.keySet().stream().limit(LEASES_PER_ENTRY)
+                    .map(id -> LeaseCheckpoint.newBuilder().setID(id).build()).toList();
+            propose(removals, 0, () -> removals.forEach(one -> removed(one.getID())));
+        } else if (knownIndex != 0) {
+            List<LeaseCheckpoint> due = schedule.due(LEASES_PER_ENTRY);
+            if (!due.isEmpty()) {
+                due.forEach(one -> mayBeStored.add(one.getID()));
+                propose(due, knownIndex, () -> due.forEach(one -> schedule.restart(one.getID())));
+            }
+        }
+    }
+
+    private void propose(List<LeaseCheckpoint> checkpoints, long grantIndexMax, Runnable applied) {
+        isProposing = true;
+        Bytes command = Bytes.wrap(InternalRaftRequest.newBuilder()
+                .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
+                .setLeaseCheckpoint(
+                        LeaseCheckpointRequest.newBuilder().addAllCheckpoints(checkpoints))
+                .setGrantIndexMax(grantIndexMax).build().toByteArray());
+        var ignored = member.node().propose(command)
+                .whenComplete((result, failure) -> loop.execute(() -> {
+                    isProposing = false;
+                    if (result instanceof ProposalResult.Applied<ApplyResult> entry
+                            && entry.result() instanceof ApplyResult.Done) {
+                        applied.run();
+                        proposeNext();
+                    } else {
+                        failWaiting(); // Checkpoints stay due, so the keeper's next check tries again.
+                    }
+                }));
+    }
+
+    private void removed(long id) {
+        mayBeStored.remove(id);
+        List<Renewal> renewals = waiting.remove(id);
+        if (renewals != null) {
+            waitingCount -= renewals.size();
+            renewals.forEach(renewal -> renewal.removed.run());
+        }
+    }
+
+    private void failWaiting() {
+        List<Renewal> all = waiting.values().stream().flatMap(List::stream).toList();
+        waiting.clear();
+        waitingCount = 0;
+        all.forEach(renewal -> renewal.failed.run());
+    }
+}
