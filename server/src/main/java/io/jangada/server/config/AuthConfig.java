@@ -51,6 +51,10 @@ public record AuthConfig(Token token, Duration simpleTtl, int bcryptCost) {
             throw new ConfigException(
                     "--auth-token-ttl is " + simpleTtlSeconds + " s, must be more than 0 s");
         }
+        if (simpleTtlSeconds > GoDuration.MAX.toSeconds()) {
+            throw new ConfigException("--auth-token-ttl is " + simpleTtlSeconds
+                    + " s, must be at most " + GoDuration.MAX.toSeconds() + " s");
+        }
         List<String> parts = List.of(token.split(",", -1));
         Map<String, String> options = new HashMap<>();
         for (String part : parts.subList(1, parts.size())) {

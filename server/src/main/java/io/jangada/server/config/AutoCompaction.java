@@ -38,10 +38,14 @@ public sealed interface AutoCompaction {
         if (retention.isEmpty() || retention.equals("0")) {
             return new Off();
         }
-        if (retention.chars().allMatch(c -> c >= '0' && c <= '9') && retention.length() < 18) {
+        if (retention.matches("\\+?[0-9]{1,17}")) {
             long number = Long.parseLong(retention);
             if (number == 0) {
                 return new Off();
+            }
+            if (isPeriodic && number > GoDuration.MAX.toHours()) {
+                throw new ConfigException("--auto-compaction-retention is " + number
+                        + " hours, must be at most " + GoDuration.MAX.toHours());
             }
             return isPeriodic ? new Periodic(Duration.ofHours(number)) : new Revisions(number);
         }

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * A command line in the syntax of Go's flags: {@code -x}, {@code --x}, {@code --x=v} or {@code --x v}. A switch takes a value only after
- * {@code =}. If a flag occurs several times, the last one counts. Immutable.
+ * {@code =}. If a flag occurs several times, the last one counts; the lists of {@code --feature-gates} add up. Immutable.
  *
  * @param values by flag name
  * @param asksForHelp whether {@code -h} or {@code --help} was given
@@ -51,7 +51,9 @@ public record FlagArguments(Map<String, String> values, boolean asksForHelp) {
             } else {
                 throw new FlagSyntaxException("flag needs an argument: -" + name);
             }
-            values.put(flag.name(), checked(flag, value));
+            boolean addsUp = flag.name().equals("feature-gates"); // etcd: featureGate.Set
+            values.merge(flag.name(), checked(flag, value),
+                    (earlier, later) -> addsUp ? earlier + "," + later : later);
         }
         if (next < arguments.size()) {
             throw new ConfigException('"' + arguments.get(next) + "\" is not a valid flag");

@@ -31,6 +31,8 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
     /** By flag, the words that etcd logs if the flag has no effect there either. Its tests wait for them. */
     private static final Map<String, String> LINES_OF_ETCD = Map
             .of("bootstrap-defrag-threshold-megabytes", "Skipping defragmentation: ");
+    private static final List<String> V2_STAGES = List.of("write-only", "write-only-skip-check",
+            "write-only-drop-data", "gone");
 
     public FlagValues {
         given = Map.copyOf(given);
@@ -50,6 +52,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
         Map<String, String> given;
         if (file.isEmpty()) {
             given = merged(arguments, environment);
+            checkV2Stages(given.getOrDefault("v2-deprecation", ""));
             noteUnknown(environment, notes);
         } else {
             ConfigFile read = ConfigFile.read(Path.of(file));
@@ -81,6 +84,14 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
             }
         }
         return given;
+    }
+
+    /* The former stage not-yet asks for a v2 store. etcd does not check this value in a file. */
+    private static void checkV2Stages(String stages) throws ConfigException {
+        if (!stages.isEmpty() && !V2_STAGES.containsAll(List.of(stages.split(",", -1)))) {
+            throw new ConfigException("--v2-deprecation is \"" + stages + "\", not one of "
+                    + String.join(", ", V2_STAGES) + ": there is no v2 store");
+        }
     }
 
     /** Removes from {@code environment} all variables that stand for flags. Used before a server is started as a new process. */

@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
 
 /** Durations in the syntax of Go's flags: {@code 1h30m}, {@code 500ms}, {@code 1.5s}. */
 public final class GoDuration {
+    /** The longest duration whose nanoseconds fit into 64 bits: 292 years. */
+    static final Duration MAX = Duration.ofNanos(Long.MAX_VALUE);
+
     private static final Pattern PART = Pattern
             .compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|[\\u00b5\\u03bc]s|ms|s|m|h)");
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -39,10 +42,10 @@ public final class GoDuration {
         return Duration.ofNanos(Math.round(nanos));
     }
 
-    /** {@code text} without the sign that Go allows. Negative durations count as 0 if etcd accepts them. */
+    /** {@code text} without the one sign that Go allows. Negative durations count as 0 if etcd accepts them. */
     static String withoutSign(String text) {
         boolean hasSign = text.length() > 1 && (text.charAt(0) == '-' || text.charAt(0) == '+');
-        return hasSign ? text.substring(1) : text;
+        return hasSign && text.charAt(1) != '+' ? text.substring(1) : text;
     }
 
     private static long nanosPer(String unit) {

@@ -152,7 +152,7 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         require(electionTimeoutMillis <= ELECTION_TIMEOUT_MILLIS_MAX, "--election-timeout is "
                 + electionTimeoutMillis + " ms, must be at most " + ELECTION_TIMEOUT_MILLIS_MAX
                 + " ms");
-        require(electionTimeoutMillis >= 5 * heartbeatIntervalMillis, "--election-timeout is "
+        require(electionTimeoutMillis / 5 >= heartbeatIntervalMillis, "--election-timeout is "
                 + electionTimeoutMillis + " ms, must be at least 5 times --heartbeat-interval, "
                 + heartbeatIntervalMillis + " ms");
         require(snapshotCount >= 1, "--snapshot-count is " + snapshotCount + ", below 1");

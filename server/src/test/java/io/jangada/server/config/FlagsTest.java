@@ -28,6 +28,7 @@ class FlagsTest {
             Map.entry("initial-cluster-state", "existing"),
             Map.entry("auto-compaction-mode", "revision"),
             Map.entry("logger", "zap"),
+            Map.entry("v2-deprecation", "gone"),
             Map.entry("bcrypt-cost", "7"),
             Map.entry("cors", "http://page"),
             Map.entry("discovery-fallback", "exit"),
