@@ -47,7 +47,7 @@ final class LinkLog {
         if (failures.add(reason)) {
             LOG.log(mayBeStarting ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
                     () -> "not connected to a peer, trying again peer=" + peer + " reason=\""
-                            + reason + '"');
+                            + reason.replace('"', '\'') + '"');
         }
     }
 

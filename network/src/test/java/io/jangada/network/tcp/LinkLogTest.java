@@ -33,6 +33,16 @@ class LinkLogTest {
     }
 
     @Test
+    void wordsOfTheOtherEndStayInOneField() {
+        log.rejected();
+
+        log.disconnected("no\" error=\"another");
+
+        assertThat(warnings.lines()).singleElement().asString()
+                .endsWith(" reason=\"no' error='another\"");
+    }
+
+    @Test
     void eachLossOfAPeerCausesAWarningAtOnce() {
         for (int i = 0; i < 2; i++) {
             log.connected("there");
