@@ -57,6 +57,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for EtcdClusterTest, which starts a test run of its own. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for LinkageTest; leave both out of your own project. -->
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

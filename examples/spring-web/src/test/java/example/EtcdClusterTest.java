@@ -1,23 +1,51 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.jangada.testkit.EtcdCluster;
+import io.jangada.testkit.EtcdExtension;
+import io.jangada.testkit.EtcdMember;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** The test kit's servers run with the Netty, Prometheus and SLF4J that Spring Boot chooses. */
+/** The test kit runs with the JUnit, Netty, Prometheus and SLF4J that Spring Boot chooses. */
 @Timeout(300)
 class EtcdClusterTest {
     @Test
-    void aClusterServesJsonAndMetrics() throws Exception {
-        try (EtcdCluster cluster = EtcdCluster.of(3)) {
-            URI leader = cluster.leader().endpoint();
+    void theClusterOfARunStopsAtItsEnd() {
+        SummaryGeneratingListener results = new SummaryGeneratingListener();
+
+        LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(Run.class)).build(), results);
+
+        assertEquals(List.of(), results.getSummary().getFailures().stream()
+                .map(TestExecutionSummary.Failure::getException).toList());
+        assertFalse(Run.member.isRunning());
+    }
+
+    static class Run {
+        @RegisterExtension
+        static final EtcdExtension ETCD = EtcdExtension.forWholeRun(EtcdCluster.builder().members(3));
+        static EtcdMember member;
+
+        @Test
+        void aClusterServesJsonAndMetrics() throws Exception {
+            member = ETCD.cluster().leader();
+            URI leader = member.endpoint();
 
             String members = http(leader.resolve("/v3/cluster/member/list"),
                     HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString("{}")));

@@ -5,18 +5,23 @@ import io.jangada.server.StartException;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Provides a cluster for the tests of a JUnit class. In a static field with
  * {@code @RegisterExtension}, all tests of the class share one cluster. After each test, it heals
  * partitions and starts stopped members; keys stay. In an instance field, each test gets its own
- * cluster. For tests that run one after the other.
+ * cluster, with every life cycle of test instances. Thread-safe: classes and tests may run in
+ * parallel.
  */
 public final class EtcdExtension
         implements
@@ -25,18 +30,15 @@ public final class EtcdExtension
             AfterEachCallback,
             AfterAllCallback {
     private final EtcdCluster.Builder builder;
-    private @Nullable EtcdCluster cluster;
     private final boolean isForRun;
-    private boolean isForAll;
-    /**
-     * The class that has started the cluster and stops it at its end; empty if there is none.
-     * Nested classes use the cluster of the outer class.
-     */
-    private String owner = "";
+    private final SharedCluster shared;
+    /** The clusters of single tests, by the thread on which JUnit runs the test. */
+    private final Map<Thread, EtcdCluster> own = new ConcurrentHashMap<>();
 
     private EtcdExtension(EtcdCluster.Builder builder, boolean isForRun) {
         this.builder = builder;
         this.isForRun = isForRun;
+        shared = new SharedCluster(builder);
     }
 
     /**
@@ -65,14 +67,25 @@ public final class EtcdExtension
     /**
      * The running cluster.
      *
-     * @throws IllegalStateException if no test is running
+     * @throws IllegalStateException if no test is running; or if several tests with their own
+     *     clusters run, and the calling thread runs none of them
      */
     public EtcdCluster cluster() {
-        if (cluster == null) {
+        return Optional.ofNullable(own.get(Thread.currentThread())).or(shared::running)
+                .orElseGet(this::onlyCluster);
+    }
+
+    private EtcdCluster onlyCluster() {
+        List<EtcdCluster> running = List.copyOf(own.values());
+        if (running.isEmpty()) {
             throw new IllegalStateException("no test runs: is the field annotated with"
-                    + " @RegisterExtension?");
+                    + " @RegisterExtension? For @BeforeAll and @AfterAll, it must be static");
         }
-        return cluster;
+        if (running.size() > 1) {
+            throw new IllegalStateException(running.size() + " tests run, each with its own"
+                    + " cluster: call cluster() on the test's thread, and pass the result on");
+        }
+        return running.getFirst();
     }
 
     /** The client URLs of all members. */
@@ -82,49 +95,65 @@ public final class EtcdExtension
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, StartException {
-        isForAll = true;
-        if (cluster != null) {
-            return;
-        }
-        owner = context.getUniqueId();
-        cluster = builder.start();
         if (isForRun) {
-            AutoCloseable end = this::close;
-            context.getRoot().getStore(ExtensionContext.Namespace.create(EtcdExtension.class))
-                    .put(this, end);
+            holdForRun(context.getRoot());
+        } else if (!isInInstanceField(context)) {
+            shared.hold(context.getUniqueId());
+        }
+    }
+
+    /** With the life cycle PER_CLASS, JUnit calls {@link #beforeAll} for instance fields too, even for those of outer classes. */
+    private boolean isInInstanceField(ExtensionContext context) {
+        return context.getTestInstances().stream().flatMap(all -> all.getAllInstances().stream())
+                .anyMatch(instance -> AnnotationSupport
+                        .findAnnotatedFieldValues(instance, RegisterExtension.class).contains(this))
+                || context.getParent().filter(this::isInInstanceField).isPresent();
+    }
+
+    private void holdForRun(ExtensionContext run) throws IOException, StartException {
+        if (shared.hold(run.getUniqueId())) {
+            run.getStore(ExtensionContext.Namespace.create(EtcdExtension.class)).put(this,
+                    new EndOfRun(shared, run.getUniqueId()));
         }
     }
 
     @Override
     public void beforeEach(ExtensionContext context) throws IOException, StartException {
-        if (!isForAll) {
-            cluster = builder.start();
+        if (isForRun) {
+            holdForRun(context.getRoot());
         }
+        if (isShared(context)) {
+            shared.testBegins(context.getUniqueId());
+        } else {
+            own.put(Thread.currentThread(), builder.start());
+        }
+    }
+
+    private boolean isShared(ExtensionContext context) {
+        return shared.isHeldBy(context.getUniqueId())
+                || context.getParent().filter(this::isShared).isPresent();
     }
 
     @Override
     public void afterEach(ExtensionContext context) throws StartException {
-        if (!isForAll) {
-            close();
-            return;
-        }
-        cluster().heal();
-        cluster().startAll();
-        cluster().awaitReady();
+        Optional.ofNullable(own.remove(Thread.currentThread())).ifPresent(EtcdCluster::close);
+        shared.testEnds(context.getUniqueId());
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        if (!isForRun && owner.equals(context.getUniqueId())) {
-            close();
-        }
+        shared.release(context.getUniqueId());
     }
 
-    private void close() {
-        EtcdCluster last = cluster;
-        cluster = null;
-        if (last != null) {
-            last.close();
+    /** JUnit closes an {@link AutoCloseable} only since 5.13, and Spring Boot 3.5 has 5.12. */
+    @SuppressWarnings("deprecation")
+    private record EndOfRun(SharedCluster shared, String run)
+            implements
+                AutoCloseable,
+                ExtensionContext.Store.CloseableResource {
+        @Override
+        public void close() {
+            shared.release(run);
         }
     }
 }

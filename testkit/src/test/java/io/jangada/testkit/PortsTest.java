@@ -11,4 +11,9 @@ class PortsTest {
     void noTwoMembersGetTheSamePort() throws IOException {
         assertThat(Ports.free(2_000)).hasSize(2_000).doesNotHaveDuplicates();
     }
+
+    @Test
+    void anotherClusterGetsNoPortOfAStoppedMember() throws IOException {
+        assertThat(Ports.free(500)).doesNotContainAnyElementsOf(Ports.free(500));
+    }
 }
