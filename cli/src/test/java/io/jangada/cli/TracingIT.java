@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +17,7 @@ import io.jangada.cli.client.EtcdClient;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceResponse;
 import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;
+import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.trace.v1.ResourceSpans;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -68,10 +71,14 @@ class TracingIT {
     }
 
     private Cluster start(Path folder, int rate) throws Exception {
-        return new Cluster(1, folder, "--enable-distributed-tracing",
+        Cluster cluster = new Cluster(1, folder, "--enable-distributed-tracing",
                 "--distributed-tracing-address=127.0.0.1:" + collector.getPort(),
                 "--distributed-tracing-service-name=orders",
-                "--distributed-tracing-sampling-rate=" + rate).start();
+                "--distributed-tracing-sampling-rate=" + rate);
+        MemberProcess member = cluster.members().getFirst();
+        member.environment("OTEL_RESOURCE_ATTRIBUTES", "k8s.pod.name=pod7");
+        member.environment("OTEL_BSP_SCHEDULE_DELAY", "100");
+        return cluster.start();
     }
 
     private List<Span> named(String name) {
@@ -83,7 +90,7 @@ class TracingIT {
             ResourceSpans batch = batches.take();
             assertThat(batch.getResource().getAttributesList())
                     .map(one -> one.getKey() + "=" + one.getValue().getStringValue())
-                    .contains("service.name=orders", "service.instance.id=m1");
+                    .contains("service.name=orders", "service.instance.id=m1", "k8s.pod.name=pod7");
             batch.getScopeSpansList().forEach(scope -> spans.addAll(scope.getSpansList()));
         }
         return named(name);
@@ -116,6 +123,11 @@ class TracingIT {
                     "proposed",
                     "appended", "written", "forced", "committed", "applied", "answered");
             assertThat(put.toString()).contains("value_size:6").doesNotContain("secret");
+            var attributes = put.getAttributesList().stream()
+                    .collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue));
+            assertThat(cluster.endpoints())
+                    .endsWith(requireNonNull(attributes.get("server.address")).getStringValue()
+                            + ":" + requireNonNull(attributes.get("server.port")).getIntValue());
             assertThat(children(put)).containsExactly("commit", "force", "apply");
             assertThat(children(range)).containsExactly("read index");
         }

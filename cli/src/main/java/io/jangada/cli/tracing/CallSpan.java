@@ -1,14 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.tracing;
 
+import com.google.common.net.InetAddresses;
 import io.grpc.Status;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Trace;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
-import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +31,15 @@ record CallSpan(Tracer tracer, Span span, Instant begun) implements Sampler.Samp
             new Stage("read index", "index asked", "index known"));
 
     @Override
+    public void receivedAt(InetSocketAddress local) {
+        span.setAttribute("server.address", InetAddresses.toAddrString(local.getAddress()))
+                .setAttribute("server.port", local.getPort());
+    }
+
+    @Override
     public void ended(Status status, Trace timeline) {
-        span.setAttribute("rpc.system", "grpc").setAttribute("rpc.method", timeline.request())
-                .setAttribute("rpc.grpc.status_code", status.getCode().value())
-                .setAttribute("jangada.request", timeline.content());
-        if (!status.isOk()) {
-            span.setStatus(StatusCode.ERROR, String.valueOf(status.getDescription()));
-        }
+        RpcConventions.end(span, status);
+        span.setAttribute("jangada.request", timeline.content());
         for (Trace.Step step : timeline.steps()) {
             span.addEvent(step.name(), Attributes.builder().put("jangada.member", step.member())
                     .put("thread.name", step.thread()).build(), begun.plusNanos(step.nanos()));

@@ -4,6 +4,7 @@ package io.jangada.cli.tracing;
 import static io.opentelemetry.sdk.trace.samplers.Sampler.parentBased;
 import static io.opentelemetry.sdk.trace.samplers.Sampler.traceIdRatioBased;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.TracingConfig;
@@ -13,15 +14,13 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
-import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's connection to an OpenTelemetry collector. If a client sends a {@code traceparent} header, that decides whether its call is
@@ -29,36 +28,43 @@ import org.jspecify.annotations.Nullable;
  * drops them if the collector is away or slow.
  */
 public final class Collector implements Sampler, AutoCloseable {
-    /** Spans that may wait for the collector. */
-    private static final int WAITING_MAX = 8_192;
+    private static final Logger LOGGER = LoggerFactory.getLogger(Collector.class);
     private static final long LAST_BATCH_MILLIS = 1_000;
 
+    private final ManagedChannel channel;
     private final SdkTracerProvider provider;
     private final Tracer tracer;
+    private final RpcConventions conventions;
 
     /**
-     * Prepares the connection; the collector need not run.
+     * Prepares the connection, with the process's {@code OTEL_*} variables; the collector need not run.
      *
-     * @throws ConfigException if the SDK refuses the address
+     * @throws ConfigException if the address or a file for TLS is invalid
      */
     public Collector(TracingConfig config) throws ConfigException {
-        provider = SdkTracerProvider.builder()
-                .setResource(Resource.builder().put("service.name", config.serviceName())
-                        .put("service.instance.id", config.instanceId()).build())
-                .setSampler(parentBased(traceIdRatioBased(
-                        (double) config.samplesPerMillion() / TracingConfig.MILLION)))
-                .addSpanProcessor(BatchSpanProcessor.builder(exporter(config))
-                        .setMaxQueueSize(WAITING_MAX).build())
-                .build();
-        tracer = provider.get("io.jangada");
+        this(config, config.instanceId());
     }
 
-    private static SpanExporter exporter(TracingConfig config) throws ConfigException {
-        try {
-            return OtlpGrpcSpanExporter.builder().setEndpoint(config.collector().text()).build();
-        } catch (IllegalArgumentException refused) {
-            throw new ConfigException("--distributed-tracing-address: " + refused.getMessage());
-        }
+    /**
+     * As {@link #Collector(TracingConfig)}.
+     *
+     * @param instanceFlag the value of {@code --distributed-tracing-instance-id}; if it is empty, a variable may set the instance ID
+     */
+    public Collector(TracingConfig config, String instanceFlag) throws ConfigException {
+        this(config, instanceFlag, new OtelVariables(System.getenv(), LOGGER::warn));
+    }
+
+    Collector(TracingConfig config, String instanceFlag, OtelVariables variables)
+            throws ConfigException {
+        SdkSettings settings = new SdkSettings(variables);
+        channel = CollectorChannel.to(config.collector(), variables);
+        provider = SdkTracerProvider.builder().setResource(settings.resource(config, instanceFlag))
+                .setSampler(parentBased(traceIdRatioBased(
+                        (double) config.samplesPerMillion() / TracingConfig.MILLION)))
+                .setSpanLimits(settings.limits()).addSpanProcessor(settings.batches(channel))
+                .build();
+        tracer = provider.get("io.jangada");
+        conventions = RpcConventions.of(variables);
     }
 
     @Override
@@ -68,15 +74,18 @@ public final class Collector implements Sampler, AutoCloseable {
                 .setParent(W3CTraceContextPropagator.getInstance().extract(Context.root(), headers,
                         Collector::header))
                 .setStartTimestamp(begun).startSpan();
-        return span.isRecording()
-                ? Optional.of(new CallSpan(tracer, span, begun))
-                : Optional.empty();
+        if (!span.isRecording()) {
+            return Optional.empty();
+        }
+        conventions.name(span, method);
+        return Optional.of(new CallSpan(tracer, span, begun));
     }
 
     /** Sends the spans that still wait, for at most a second. */
     @Override
     public void close() {
         provider.shutdown().join(LAST_BATCH_MILLIS, TimeUnit.MILLISECONDS);
+        channel.shutdownNow();
     }
 
     private static @Nullable String header(@Nullable Metadata headers, String key) {

@@ -25,6 +25,7 @@ import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.internal.KeptTrace;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,6 +83,10 @@ public final class SlowRequests implements ServerInterceptor {
         Measured<A, B> measured = new Measured<>(call, isWanted,
                 timelines != null && timelines.claimNextWrite(method),
                 sampler.sample(method, headers).orElse(null));
+        if (measured.sample != null && call.getAttributes()
+                .get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress local) {
+            measured.sample.receivedAt(local);
+        }
         ServerCall.Listener<A> listener = measured.notes != RequestTrace.NONE
                 ? Contexts.interceptCall(measured.notes.context(), measured, headers, next)
                 : next.startCall(measured, headers);

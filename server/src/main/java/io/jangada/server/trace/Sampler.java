@@ -3,6 +3,7 @@ package io.jangada.server.trace;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /** Chooses the calls for distributed tracing, and takes their timelines. Any thread may call it; no method may block. */
@@ -21,6 +22,9 @@ public interface Sampler {
     /** A chosen call. */
     @FunctionalInterface
     interface Sample {
+        /** The call has arrived at the member's address {@code local}. Called at most once, before {@link #ended}. */
+        default void receivedAt(InetSocketAddress local) {}
+
         /** The call has ended with {@code status}. Called once, a moment after the client has its answer. */
         void ended(Status status, Trace timeline);
     }
