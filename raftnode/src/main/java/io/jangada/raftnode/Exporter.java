@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
  * Makes the exports of a group. The node loop reads the log, then the apply loop takes the state, then a background thread writes both.
  * The log comes first, because the group may compact it behind any state that was taken earlier. Thread-safe: immutable.
  */
-record Exporter(GroupParts parts, RaftNode<?> node, StateMachine<?> machine) {
+record Exporter(GroupParts parts, RunningNode<?> node, StateMachine<?> machine) {
 
     /**
      * See {@link RaftNode#export}.

@@ -207,6 +207,22 @@ public final class RaftHostBuilder {
      *     in use, or data on the disk is damaged; the message names the problem and the place
      */
     public RaftHost open() throws IOException {
+        RaftHost host = prepare();
+        host.open();
+        return host;
+    }
+
+    /**
+     * Returns a host that touches no disk and no port until {@link RaftHost#open}. Use it in a container that first connects its
+     * objects and then starts them. Do not change this builder until the host is open.
+     *
+     * <p>Until then, {@link RaftHost#start}, {@link RaftHost#answerWith} and {@link RaftNode#addObserver} only note their arguments. A call
+     * that needs the open host or a running group opens the host at once, and logs a warning. Such a call throws an
+     * {@link java.io.UncheckedIOException} if the opening fails, and an {@link IllegalStateException} if the host was closed before.
+     *
+     * @throws IllegalArgumentException as {@link #open} does
+     */
+    public RaftHost prepare() {
         boolean ownNetworkWanted = peerTls != null || peerCompression != Compression.NONE
                 || snapshotBytesPerSecondMax != 0;
         if (network != null && ownNetworkWanted) {
@@ -219,7 +235,7 @@ public final class RaftHostBuilder {
         if (random == null) {
             random = new SplittableRandom(new SecureRandom().nextLong());
         }
-        return RaftHost.open(this);
+        return new RaftHost(new HostOpening(this));
     }
 
     long clusterId() {

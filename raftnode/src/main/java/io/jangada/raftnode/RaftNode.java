@@ -3,77 +3,17 @@ package io.jangada.raftnode;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.raft.BasicStatus;
 import io.jangada.raft.DropReason;
-import io.jangada.raft.DroppedRead;
-import io.jangada.raft.LocalEvent;
-import io.jangada.raft.RawNode;
-import io.jangada.raft.ReadState;
-import io.jangada.raft.Ready;
-import io.jangada.raft.SoftState;
 import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Channels;
-import io.jangada.raft.node.Node;
-import io.jangada.raft.node.NodeLimits;
-import io.jangada.raft.node.ReadyHandler;
-import io.jangada.raftnode.apply.ApplyAnswers;
-import io.jangada.raftnode.apply.ChangeEndings;
-import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.apply.Forwarded;
-import io.jangada.raftnode.apply.LazyApplies;
-import io.jangada.raftnode.apply.LostProposals;
-import io.jangada.raftnode.apply.Proposer;
-import io.jangada.raftnode.gossip.GossipGroup;
-import io.jangada.raftnode.gossip.Introductions;
-import io.jangada.raftnode.gossip.SkippedEntries;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.group.Laziness;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.SlowDisk;
-import io.jangada.raftnode.leadership.ApplyLag;
-import io.jangada.raftnode.leadership.FirstElection;
-import io.jangada.raftnode.leadership.HandOver;
-import io.jangada.raftnode.leadership.Transfers;
-import io.jangada.raftnode.log.FullDisks;
-import io.jangada.raftnode.log.GroupLog;
-import io.jangada.raftnode.log.GroupRecovery;
-import io.jangada.raftnode.loops.GroupClock;
-import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.GuardedLoop;
-import io.jangada.raftnode.loops.GuardedMachine;
-import io.jangada.raftnode.loops.Ticker;
-import io.jangada.raftnode.membership.GroupPeers;
-import io.jangada.raftnode.membership.KnownVersions;
-import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.messages.Inbox;
-import io.jangada.raftnode.messages.Outbox;
-import io.jangada.raftnode.reads.LocalReads;
-import io.jangada.raftnode.reads.ReadRounds;
-import io.jangada.raftnode.recovery.Acknowledgements;
-import io.jangada.raftnode.recovery.GroupReader;
-import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingGroup;
-import io.jangada.raftnode.recovery.VotingRight;
-import io.jangada.raftnode.sessions.SessionClock;
-import io.jangada.raftnode.snapshots.Snapshots;
-import io.jangada.raftnode.trace.Inspection;
-import io.jangada.raftnode.trace.Timeline;
-import io.jangada.raftnode.trace.internal.Inside;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,149 +23,16 @@ import org.jspecify.annotations.Nullable;
  * future completes, at the latest some ticks after the proposal timeout. The group's loops complete
  * the futures, so a dependent stage that blocks needs its own executor.
  *
- * <p>{@link #handle} has the order of all effects. Private methods run on the node loop, unless
- * their comment names another thread.
+ * <p>On a {@linkplain RaftHostBuilder#prepare prepared} host that is not open yet, each method but {@link #addObserver} first opens the
+ * host, and blocks meanwhile.
  *
  * @param <R> the state machine's result for a command
  */
 public final class RaftNode<R> {
-    private static final Logger LOGGER = System.getLogger(RaftNode.class.getName());
-    private static final long READ_RETRY_NANOS = Duration.ofMillis(500).toNanos();
+    private final Deferred<RunningNode<R>> running;
 
-    private final GroupParts parts;
-    private final Ticker ticker;
-    private final GroupClock clock;
-    /** For the node loop; other threads use {@link #node}. */
-    private final RawNode core;
-    private final Node node;
-    private final GroupLog log;
-    private final Outbox outbox;
-    private final Inbox inbox;
-    private final EntryApplier<R> applier;
-    private final LazyApplies applies;
-    private final ReadRounds rounds;
-    private final LocalReads reads;
-    private final Transfers transfers = new Transfers();
-    private final HandOver handOver;
-    private final ApplyLag applyLag;
-    private final FullDisks fullDisks;
-    private final FirstElection firstElection;
-    private final VotingGroup votingGroup;
-    private final GossipGroup gossipGroup;
-    private final SlowDisk slowDisk;
-    private final Membership membership;
-    private final Proposer<R> proposer;
-    private final Forwarded forwarded;
-    private final KnownVersions versions;
-    private final SessionClock sessionClock;
-    private final Exporter exporter;
-    /** Whether an exception of the state machine is always that of a batch's first command. */
-    private final boolean appliesOneByOne;
-    private final AtomicBoolean stopped = new AtomicBoolean();
-    /**
-     * The node loop. In contrast to {@code parts.nodeLoop()}, it still runs tasks after the group
-     * has stopped.
-     */
-    private final Executor front;
-    private final CompletableFuture<Void> ended = new GuardedFuture<>();
-
-    private RaftNode(GroupConfig config, HostParts host, StateMachine<R> machine,
-            GroupRecovery.Recovered recovered, Snapshots snapshots, GroupPeers peers,
-            Introductions introductions) {
-        AppliedState applied = recovered.applied();
-        Standing standing = new Standing(config.group(), host.memberId(),
-                recovered.storage().initialState().hardState().term(), applied.index(),
-                applied.confState());
-        parts = new GroupParts(config, host, recovered.storage(), snapshots, peers, standing,
-                new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
-                new Laziness(() -> lazinessChanged(introductions)),
-                new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail),
-                new GuardedLoop(host.applyLoop(), stopped::get, this::fail), this::fail);
-        ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
-                this::ticked);
-        proposer = new Proposer<>(parts, this::coreTerm, ticker, stopped::get);
-        forwarded = new Forwarded(config.group(), host.memberId(), host.network(), parts.nodeLoop(),
-                proposer.commands(), proposer.changes());
-        /* After a stop, the node still has to answer the calls that wait in it. */
-        front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
-        core = new RawNode(parts.coreConfig(applied.index(),
-                new ChangeEndings.Refusals(parts, proposer.changes(), this::refusedAtLimit)));
-        // First of all, because messages from peers may arrive before {@link #begin}.
-        core.step(new LocalEvent.Abstain(true));
-        clock = new GroupClock(host.loops().clock());
-        node = new Node(core, front, NodeLimits.DEFAULT, clock, new Output());
-        VotingRight.Start start = new VotingRight.Start(config, host.memberId(),
-                new EntryId(recovered.storage().initialState().hardState().term(),
-                        recovered.storage().lastIndex()),
-                recovered.lastChange(), host.random().nextLong());
-        SkippedEntries skipped = new SkippedEntries(config.skippedEntries(), applied.index());
-        votingGroup = new VotingGroup(parts,
-                new VotingRight(start, standing, node::step, host.losses(), introductions::doubts),
-                new Acknowledgements(config.group(), standing),
-                new Rejoin(parts, node, this::changeMembership));
-        gossipGroup = new GossipGroup(votingGroup, this::wasRemoved, skipped);
-        versions = new KnownVersions(() -> introductions.lowestVersion(parts));
-        sessionClock = new SessionClock(config.group(), host.memberId(),
-                limit -> introductions.isClockAhead(parts, limit),
-                machine instanceof SessionStateMachine<?> sessions
-                        ? sessions.idleMax()
-                        : Duration.ZERO);
-        appliesOneByOne = machine instanceof MemoryStateMachine<?>
-                || machine instanceof SessionStateMachine<?>;
-        outbox = new Outbox(parts, introductions::isLazy);
-        LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
-                List.of(proposer.commands(), proposer.changes()));
-        StateMachine<R> guarded = new GuardedMachine<>(machine);
-        applier = new EntryApplier<>(guarded, parts.applyLoop(), config.limits(), applied.index(),
-                skipped,
-                new ApplyAnswers<>(parts, votingGroup, node, proposer, lost),
-                parts.timeline());
-        applies = new LazyApplies(parts.laziness(), host.memberId(), applier);
-        inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, stopped::get);
-        LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
-        handOver = new HandOver(parts, node, isFull);
-        applyLag = new ApplyLag(standing, ticker, handOver, introductions::keepsUp);
-        fullDisks = new FullDisks(parts, handOver, node::step, isFull,
-                introductions::tellNews);
-        log = new GroupLog(parts, node, applier, fullDisks, outbox::respond);
-        rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
-                config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
-        reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
-        slowDisk = new SlowDisk(host.writer()::forcingNanos, standing::diskSlow);
-        firstElection = new FirstElection(config, host.memberId(), host.network()::isConnected,
-                FirstElection.Core.of(node));
-        membership = new Membership(parts, node, ticker,
-                peer -> host.network().isConnected(peer)
-                        && introductions.isWhole(votingGroup, peer),
-                this::changeMembership,
-                this::transferLeadership, stopped::get);
-        exporter = new Exporter(parts, this, guarded);
-        peers.start(applied.confState());
-        snapshots.countFrom(applied.index());
-        snapshots.attach(log);
-        host.writer().serve(log);
-    }
-
-    /**
-     * Recovers and starts a group. Blocks while it reads the disk.
-     *
-     * @param introductions has the information that peers have sent about themselves
-     */
-    static <R> RaftNode<R> start(GroupConfig config, StateMachine<R> machine, HostParts host,
-            GroupRecovery.LogWriter marks,
-            Introductions introductions) throws IOException {
-        GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
-        Snapshots snapshots = new Snapshots(config, host, peers, machine.isPersistent());
-        GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
-                marks).recover(snapshots);
-        RaftNode<R> started = new RaftNode<>(config, host, machine, recovered, snapshots,
-                peers, introductions);
-        LOGGER.log(Level.INFO, "group started group={0} member={1} applied={2} last={3}",
-                config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
-                recovered.storage().lastIndex());
-        started.parts.nodeLoop().execute(started::begin);
-        introductions.groupStarting(started.gossipGroup);
-        return started;
+    RaftNode(Deferred<RunningNode<R>> running) {
+        this.running = running;
     }
 
     /**
@@ -237,7 +44,7 @@ public final class RaftNode<R> {
      * @param full whether the state machine waits; initially it does not
      */
     public void stateFull(boolean full) {
-        parts.nodeLoop().execute(() -> fullDisks.stateFull(full));
+        running.get().stateFull(full);
     }
 
     /**
@@ -248,7 +55,7 @@ public final class RaftNode<R> {
      *     {@link GroupLimits#proposalBytesMax}
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command) {
-        return proposer.propose(node, command, parts.standing().refusal());
+        return running.get().propose(command);
     }
 
     /**
@@ -259,9 +66,7 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if the command is too large
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
-        return proposer.propose(node, command, versions.areKnown(version)
-                ? parts.standing().refusal()
-                : Optional.of(DropReason.OLDER_VERSION));
+        return running.get().propose(command, version);
     }
 
     /**
@@ -271,19 +76,7 @@ public final class RaftNode<R> {
      * @return true; or false if the group stops on this member before
      */
     public CompletableFuture<Boolean> whenAllKnow(int version) {
-        CompletableFuture<Boolean> known = versions.await(version);
-        parts.host().nodeLoop().execute(versions::look);
-        if (stopped.get()) {
-            versions.stop();
-        }
-        return known;
-    }
-
-    /** Proposes a command that carries this member's time of day. */
-    CompletableFuture<ProposalResult<R>> proposeTimed(Bytes command) {
-        return proposer.propose(node, command, sessionClock.isFarAhead()
-                ? Optional.of(DropReason.CLOCK_AHEAD)
-                : parts.standing().refusal());
+        return running.get().whenAllKnow(version);
     }
 
     /**
@@ -292,7 +85,7 @@ public final class RaftNode<R> {
      * that wait share one round of the leader's heartbeats. The apply loop completes the future.
      */
     public CompletableFuture<ReadResult> readIndex() {
-        return reads.read(Consistency.LINEARIZABLE);
+        return running.get().readIndex();
     }
 
     /**
@@ -300,7 +93,7 @@ public final class RaftNode<R> {
      * the state machine applies later ones. So the state machine must allow reads from other threads.
      */
     public CompletableFuture<ReadResult> readIndex(Executor reader) {
-        return reads.readIndex().thenApplyAsync(result -> result, reader);
+        return running.get().readIndex(reader);
     }
 
     /**
@@ -308,7 +101,7 @@ public final class RaftNode<R> {
      * reads from it. The apply loop completes the future.
      */
     public CompletableFuture<ReadResult> read(Consistency how) {
-        return reads.read(requireNonNull(how, "how"));
+        return running.get().read(how);
     }
 
     /**
@@ -318,7 +111,7 @@ public final class RaftNode<R> {
      */
     public <T extends @Nullable Object> CompletableFuture<QueryResult<T>> read(Consistency how,
             Supplier<? extends T> query) {
-        return reads.read(requireNonNull(how, "how"), requireNonNull(query, "query"));
+        return running.get().read(how, query);
     }
 
     /**
@@ -328,28 +121,17 @@ public final class RaftNode<R> {
      * {@link RaftObserver#membershipChanged}. The apply loop completes the future.
      */
     public CompletableFuture<MembershipResult> changeMembership(ConfChange change) {
-        return proposer.propose(node, change);
+        return running.get().changeMembership(change);
     }
 
     /** Changes the membership safely, with one call for each change. */
     public Membership membership() {
-        return membership;
+        return running.get().membership();
     }
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        CompletableFuture<TransferResult> future = new GuardedFuture<>();
-        parts.nodeLoop().execute(() -> {
-            transfers.begin(node, to, ticker.now() + 2L * parts.config().electionTimeoutTicks(),
-                    future);
-            transfers.leaderChanged(parts.standing().leader());
-        });
-        if (stopped.get()) {
-            future.complete(new TransferResult.Refused(DropReason.STOPPED, 0));
-        }
-        CompletableFuture<?> unusedEnd = ended.thenRun(() -> future.complete(
-                new TransferResult.Refused(DropReason.STOPPED, 0)));
-        return future;
+        return running.get().transferLeadership(to);
     }
 
     /**
@@ -366,18 +148,12 @@ public final class RaftNode<R> {
      *     written, and with an {@link IllegalStateException} if the group stops, or this member was removed or has no state yet
      */
     public CompletableFuture<GroupExport> export(Path file) {
-        return exporter.export(new ExportFile(parts.host().disk(), requireNonNull(file, "file")),
-                ended);
+        return running.get().export(file);
     }
 
     /** The current status of this member in the group. This call is cheap. */
     public RaftStatus status() {
-        BasicStatus basic = node.status();
-        return new RaftStatus(parts.memberId(), basic.softState().leader(),
-                basic.hardState().term(), basic.softState().role(), basic.hardState().commit(),
-                applier.index(), basic.last(), log.firstIndex(), parts.standing().confState(),
-                proposer.commands().count(), reads.count(), votingGroup.votingRight().votes(),
-                stopped.get());
+        return running.get().status();
     }
 
     /**
@@ -388,7 +164,7 @@ public final class RaftNode<R> {
      * @param sinceNanos a time before it was proposed, by the host's {@link Clock}
      */
     public List<TraceStep> traceEntry(long index, long sinceNanos) {
-        return parts.timeline().entry(index, sinceNanos);
+        return running.get().traceEntry(index, sinceNanos);
     }
 
     /**
@@ -398,7 +174,7 @@ public final class RaftNode<R> {
      * @param sinceNanos when the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceRead(long index, long sinceNanos) {
-        return parts.timeline().read(index, sinceNanos);
+        return running.get().traceRead(index, sinceNanos);
     }
 
     /**
@@ -409,12 +185,12 @@ public final class RaftNode<R> {
      * @param sinceNanos a time before the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceReadOf(long reader, long number, long sinceNanos) {
-        return parts.timeline().readOf(reader, number, sinceNanos);
+        return running.get().traceReadOf(reader, number, sinceNanos);
     }
 
     /** The complete status of the core; on a leader, with the progress of each member. */
     public CompletableFuture<Status> coreStatus() {
-        return GuardedFuture.of(node.fullStatus());
+        return running.get().coreStatus();
     }
 
     /**
@@ -423,258 +199,26 @@ public final class RaftNode<R> {
      */
     public void addObserver(RaftObserver observer) {
         requireNonNull(observer, "observer");
-        if (observer instanceof GroupReader reader) {
-            reader.reads(votingGroup, this::inside);
-        }
-        front.execute(() -> parts.standing().add(observer));
-    }
-
-    /** Any thread. */
-    private CompletableFuture<Inside> inside() {
-        Channels channels = node.channels();
-        return CompletableFuture.supplyAsync(() -> new Inspection(parts.timeline(), core).inside(
-                channels, log.firstIndex(), log.durableStateIndex(), log.openCount()), front);
+        running.whenSet(node -> node.addObserver(observer));
     }
 
     /** Stops the group on this member. Open calls end as unknown or refused. The data stays. */
     public CompletableFuture<Void> stop() {
-        end(Optional.empty());
-        return ended;
+        return running.get().stop();
     }
 
-    private void begin() {
-        parts.standing().add(parts.host().instruments().observer(parts.config().group()));
-        votingGroup.votingRight().look();
-        ticker.start();
-        node.start();
-        lookForFirstElection(0);
+    /** Proposes a command that carries this member's time of day. */
+    CompletableFuture<ProposalResult<R>> proposeTimed(Bytes command) {
+        return running.get().proposeTimed(command);
     }
 
-    private void ticked(long now) {
-        long leader = parts.standing().leader();
-        outbox.tick();
-        applies.flush();
-        node.tick();
-        lookForFirstElection(now);
-        rounds.tick(now, leader);
-        reads.tick(now);
-        transfers.tick(now, leader);
-        handOver.look();
-        applyLag.look(now, node.status());
-        log.tick(now);
-        fullDisks.look();
-        slowDisk.look();
-        // This call notices a suspension of the machine before somebody can set the wall clock.
-        long unusedNow = clock.nanos();
-        membership.look();
-        proposer.expire(now);
-        versions.look();
-    }
-
-    /** Any thread. */
-    private void lazinessChanged(Introductions introductions) {
-        parts.nodeLoop().execute(() -> {
-            applies.flush();
-            introductions.tellNews();
-        });
-    }
-
-    private long coreTerm() {
-        return core.term();
-    }
-
-    private void refusedAtLimit() {
-        applyLag.refused();
-    }
-
-    private void lookForFirstElection(long now) {
-        if (votingGroup.votingRight().votes()) {
-            firstElection.look(now, parts.standing().leader(), parts.standing().confState());
-        }
-    }
-
-    /** Handles the core's output, and the proposals that the core drops. */
-    private final class Output implements ReadyHandler {
-        @Override
-        public void handle(Ready ready) {
-            RaftNode.this.handle(ready);
-        }
-
-        @Override
-        public void dropped(Message.Propose proposed, DropReason reason) {
-            forwarded.dropped(proposed, reason);
-        }
-    }
-
-    /**
-     * Performs all effects of one {@link Ready}, in this order:
-     * <ol>
-     * <li><b>Send.</b> Messages leave at once: a leader sends entries while its own disk writes
-     * them (Raft thesis 10.2.1). Vote requests wait for the disk: otherwise, a candidate that
-     * crashes before its own vote is durable could be elected twice in one term.
-     * <li><b>Save.</b> The WAL loop writes and forces the entries. Then {@link GroupLog} sends the
-     * messages that had to wait for it, and reports to the core.
-     * <li><b>Apply.</b> The apply loop gives the committed entries to the state machine. Then
-     * {@link ApplyAnswers} completes the proposals, and reports to the core.
-     * <li><b>Notify.</b> Observers learn the leader, and reads learn the index that they wait for.
-     * </ol>
-     */
-    private void handle(Ready ready) {
-        parts.timeline().ready(ready, core.term());
-        if (!ready.hardState().isEmpty()) {
-            parts.standing().term(ready.hardState().term());
-        }
-        List<Message> voteRequests = outbox.send(ready.messages());
-        ready.storageAppend().ifPresent(append -> {
-            log.submit(append.withResponses(voteRequests));
-            parts.host().nodeLoop().dealtWith(append.entries().size());
-        });
-        ready.storageApply().ifPresent(apply -> {
-            parts.storage().applying(apply.entries());
-            applies.submit(apply);
-        });
-        ready.softState().ifPresent(this::observe);
-        ready.droppedReads().forEach(this::dropped);
-        ready.readStates().forEach(this::confirmed);
-    }
-
-    private void confirmed(ReadState read) {
-        parts.timeline().readIndexKnown(read.context(), read.index());
-        rounds.confirmed(read);
-    }
-
-    private void dropped(DroppedRead read) {
-        if (read.reason() == DropReason.ANOTHER_LOG) {
-            fail(new IllegalStateException("member " + Long.toHexString(parts.memberId())
-                    + " has committed more of group " + parts.config().group()
-                    + " than its leader: it has the log of another cluster, such as one that was"
-                    + " restored from a backup on this member alone"));
-        }
-        rounds.dropped(read.context());
-    }
-
-    private void observe(SoftState state) {
-        if (state.leader() != parts.standing().leader()) {
-            transfers.leaderChanged(state.leader());
-            votingGroup.rejoin().leaderChanged();
-            if (state.leader() != 0) {
-                rounds.leaderKnown();
-                compareLogs();
-            }
-            parts.standing().leader(state.leader());
-            handOver.look();
-            fullDisks.look();
-        }
-        parts.standing().role(state.role());
-    }
-
-    /**
-     * A short log may come from a backup that only this member has restored, and so contradict the
-     * other members' logs. A read discovers this. It must happen early: later, the leader's log is
-     * longer than the commit index of this member, and the leader counts its acknowledgements.
-     */
-    private void compareLogs() {
-        long last = parts.storage().lastIndex();
-        if (last > GroupParts.BOOTSTRAP.index() && parts.storage().firstIndex() > last) {
-            CompletableFuture<?> unusedEnd = readIndex();
-        }
-    }
-
-    /** What the recovery of members needs of this group; any thread. */
+    /** The group's parts, for tests and the simulator. */
     VotingGroup votingGroup() {
-        return votingGroup;
+        return running.get().votingGroup();
     }
 
-    /*
-     * Whether the peer was removed. The core's configuration is as recent as the applied entries;
-     * Standing's follows a moment later.
-     */
-    private CompletableFuture<Boolean> wasRemoved(long peer) {
-        return readIndex().thenCompose(read -> read instanceof ReadResult.Ready
-                ? node.fullStatus().thenApply(status -> !GroupPeers
-                        .ids(status.config().toConfState()).contains(peer))
-                : CompletableFuture.completedFuture(false));
-    }
-
-    /** Receives the network's messages for this group; any thread. */
+    /** Receives messages as if from the network, for tests. */
     Inbox inbox() {
-        return inbox;
-    }
-
-    /** The current members with their addresses; any thread. */
-    List<Member> roster() {
-        return parts.peers().roster();
-    }
-
-    /** Notes that {@code peer} has reported this member as removed; any thread. */
-    void removedBy(long peer) {
-        parts.nodeLoop().execute(() -> {
-            membership.removed();
-            parts.standing().removedBy(peer);
-        });
-    }
-
-    /**
-     * If this member leads and another one can take over, transfers leadership. Called before a
-     * stop.
-     */
-    CompletableFuture<Void> handOver() {
-        parts.nodeLoop().execute(handOver::begin);
-        CompletableFuture<?> unusedEnd = ended.thenRun(handOver::end);
-        return handOver.over();
-    }
-
-    /** Whether the group has completely stopped; any thread. */
-    boolean hasEnded() {
-        return ended.isDone();
-    }
-
-    /** Stops the group because of {@code failure}; any thread. */
-    void fail(Throwable failure) {
-        end(Optional.of(failure));
-    }
-
-    private void end(Optional<Throwable> failure) {
-        if (!stopped.compareAndSet(false, true)) {
-            return;
-        }
-        failure.ifPresent(cause -> LOGGER.log(Level.ERROR,
-                "group stopped group=" + parts.config().group() + " member="
-                        + Long.toHexString(parts.memberId()) + failedEntries()
-                        + ", its data is intact",
-                cause));
-        /*
-         * The guarded loop no longer runs tasks. The node first refuses the calls that still wait
-         * in it; all other open calls then end as unknown.
-         */
-        parts.host().nodeLoop().execute(() -> {
-            node.stop();
-            parts.host().nodeLoop().execute(() -> answerAll(failure));
-        });
-    }
-
-    /** For the log: the entry that the state machine could not apply, or the batch that has it. */
-    private String failedEntries() {
-        List<Command> batch = applier.failed();
-        if (batch.isEmpty()) {
-            return "";
-        }
-        return " index=" + batch.getFirst().index() + " term=" + batch.getFirst().term()
-                + (appliesOneByOne || batch.size() == 1
-                        ? ""
-                        : " lastIndex=" + batch.getLast().index());
-    }
-
-    private void answerAll(Optional<Throwable> failure) {
-        proposer.stop();
-        rounds.stop();
-        reads.stop();
-        transfers.stop();
-        membership.stop();
-        versions.stop();
-        parts.storage().release();
-        parts.host().snapshotSlots().leave(parts.config().group());
-        ended.complete(null);
-        parts.standing().stopped(failure);
+        return running.get().inbox();
     }
 }

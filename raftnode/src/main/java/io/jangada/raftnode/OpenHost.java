@@ -1,0 +1,511 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.network.NetworkListener;
+import io.jangada.network.PeerAddress;
+import io.jangada.network.SnapshotOffer;
+import io.jangada.network.SnapshotSink;
+import io.jangada.network.tcp.TcpNetwork;
+import io.jangada.raft.StorageAppend;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Message;
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.storage.SlabPool;
+import io.jangada.raftnode.apply.RefusalNote;
+import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.gossip.RemovalNote;
+import io.jangada.raftnode.group.ConfigChecks;
+import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.host.Instruments;
+import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.SnapshotSlots;
+import io.jangada.raftnode.host.Turns;
+import io.jangada.raftnode.host.WalOpener;
+import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.loops.FileWork;
+import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.membership.AddressFile;
+import io.jangada.raftnode.membership.HostPeers;
+import io.jangada.raftnode.messages.QuestionNote;
+import io.jangada.raftnode.messages.Questions;
+import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.recovery.MemberFile;
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.wal.SlotFile;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalIdentity;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * The open log, network and loops of a host, and the groups that run on them. {@link RaftHost} describes the methods that it forwards to
+ * this class. Thread-safe.
+ */
+final class OpenHost {
+    /** The memory that the host keeps from compacted logs, to reuse it for growing ones. */
+    private static final long SLAB_BYTES_MAX = Math.min(64 << 20,
+            Runtime.getRuntime().maxMemory() / 16);
+
+    /** The memory for the logs of all groups. */
+    private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final Logger LOGGER = System.getLogger(RaftHost.class.getName());
+    private static final long HAND_OVER_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CLOSE_MILLIS = 5_000;
+    private static final int SNAPSHOTS_RETAINED = 3;
+
+    private final HostParts parts;
+    private final EventLoop walLoop;
+    private final HostNetwork transport;
+    private final SlotFile record;
+    private final Introductions introductions;
+    private final Questions questions;
+    private final boolean logIsLost;
+    private final int recordBytesMax;
+    /** The groups of which the log has records, and that were not started since. */
+    private final Set<Long> found = ConcurrentHashMap.newKeySet();
+    /** The groups that were started, successfully or not, and not discarded since. */
+    private final Set<Long> begun = ConcurrentHashMap.newKeySet();
+    /** The groups that were discarded, and not started since. */
+    private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
+    private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
+    private final UnknownGroups unknownGroups;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new GuardedFuture<>();
+    /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
+    private volatile boolean isClosingFiles;
+
+    private OpenHost(RaftHostBuilder from, HostNetwork transport, EventLoop nodeLoop,
+            EventLoop walLoop, Wal wal, SnapshotStore snapshots, SlotFile record)
+            throws IOException {
+        this.transport = transport;
+        unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
+        this.walLoop = walLoop;
+        this.record = record;
+        MemberFile member = new MemberFile(record,
+                new WalIdentity(from.clusterId(), from.memberId()),
+                from.random().nextLong(), walLoop, nodeLoop, this::fail);
+        Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
+                from.tracing());
+        FileWork fileWork = new FileWork(from.loops().background());
+        parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
+                from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
+                from.disk(), new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax()),
+                new Turns(nodeLoop, fileWork, transport.network()::isCongested), snapshots,
+                new SnapshotSlots(nodeLoop, from.loops().clock()), transport.network(),
+                new HostPeers(transport.network(), from.memberId(), from.disk(),
+                        peersDirectory(from)),
+                from.loops(), fileWork, instruments, from.random(),
+                member,
+                new SlabPool(SLAB_BYTES_MAX), new LogMemory(LOGS_BYTES_MAX, groups::size));
+        questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
+                member.saved().run().nonce());
+        recordBytesMax = from.wal().recordBytesMax();
+        logIsLost = wal.isNew() && member.saved().run().number() > 1;
+        introductions = new Introductions(parts, member, from.version(), this::fail);
+    }
+
+    /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
+    static OpenHost open(RaftHostBuilder from) throws IOException {
+        WalIdentity identity = new WalIdentity(from.clusterId(), from.memberId());
+        Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
+                from.loops().background()).open(from.damagedLog(), peersDirectory(from));
+        HostNetwork transport = null;
+        SlotFile record = null;
+        List<EventLoop> loops = List.of();
+        boolean opened = false;
+        try {
+            SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
+                    identity, SNAPSHOTS_RETAINED);
+            record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
+                    MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
+            transport = HostNetwork.of(from);
+            String id = Long.toHexString(from.memberId());
+            AtomicReference<OpenHost> made = new AtomicReference<>();
+            EventLoop nodeLoop = from.loops().loop("raft-node-" + id,
+                    cause -> made.get().fail(cause));
+            EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
+            loops = List.of(walLoop, nodeLoop);
+            OpenHost host = new OpenHost(from, transport, nodeLoop, walLoop, wal, snapshots,
+                    record);
+            loops = host.loops();
+            made.set(host);
+            for (StoredGroup group : wal.groups()) {
+                host.found.add(group.group());
+                if (group.lastIndex() > 0) { // Else it was discarded, or has never heard of its members.
+                    host.parts.peers().expect(group.group());
+                }
+            }
+            transport.network().start(host.new Incoming());
+            host.introductions.start();
+            opened = true;
+            return host;
+        } finally {
+            if (!opened) {
+                loops.forEach(EventLoop::close);
+                closeAndLog("log", wal);
+                if (record != null) {
+                    closeAndLog("member's record", record);
+                }
+                if (transport != null) {
+                    closeAndLog("network", transport::close);
+                }
+            }
+        }
+    }
+
+    private static Path peersDirectory(RaftHostBuilder from) {
+        return AddressFile.directoryBeside(from.snapshotDirectory());
+    }
+
+    <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
+        checkOpen();
+        ConfigChecks.check(config, parts, recordBytesMax);
+        if (!begun.add(config.group())) {
+            throw new IllegalArgumentException("group " + config.group()
+                    + " was started here before; if it has stopped, or its start has failed, it"
+                    + " starts again once the host is opened anew, or is discarded, where other"
+                    + " members have all of it");
+        }
+        lookForLoss(config);
+        if (transport.own() != null) {
+            ConfigChecks.compareAddresses(config, parts.memberId(), boundAddresses());
+        }
+        for (Member member : config.members()) {
+            if (member.id() != parts.memberId() && !member.addresses().isEmpty()) {
+                network().addPeer(new PeerAddress(member.id(), member.addresses()));
+            }
+        }
+        found.remove(config.group());
+        RunningNode<R> node = RunningNode.start(config, machine, parts,
+                (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
+                introductions);
+        groups.put(config.group(), node);
+        if (closing.get()) { // The closing thread may have missed this group.
+            CompletableFuture<?> unusedEnd = node.stop();
+        }
+        checkOpen();
+        return node;
+    }
+
+    <R> RunningNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        requireNonNull(export, "export");
+        requireNonNull(config, "config");
+        requireNonNull(machine, "machine");
+        checkOpen();
+        ConfigChecks.check(config, parts, recordBytesMax);
+        long group = config.group();
+        if (found.contains(group) || !begun.add(group)) {
+            throw new IllegalArgumentException("group " + group + " has begun on this host: call"
+                    + " start to continue it, or use an empty directory");
+        }
+        try {
+            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
+            HardState hardState = new HardState(first.id().term(), 0, first.index());
+            writeNow(group, false, first, hardState);
+            found.add(group);
+        } finally {
+            begun.remove(group);
+        }
+        return start(config, machine);
+    }
+
+    void discard(long group) throws IOException {
+        checkOpen();
+        RunningNode<?> node = groups.get(group);
+        if (node != null && !node.hasEnded()) {
+            throw new IllegalArgumentException("group " + group + " runs: stop it first");
+        }
+        begun.add(group);
+        found.remove(group);
+        groups.remove(group);
+        introductions.discarded(group);
+        parts.peers().discarded(group);
+        onWalLoop(group, () -> parts.writer().discard(group));
+        parts.snapshots().deleteBefore(group, Long.MAX_VALUE);
+        found.add(group);
+        discarded.add(group);
+        begun.remove(group);
+    }
+
+    private void checkOpen() {
+        if (closing.get()) {
+            throw closed(parts.memberId());
+        }
+    }
+
+    /** The refusal of a call to a closed host. */
+    static IllegalStateException closed(long memberId) {
+        return new IllegalStateException(
+                "the host of member " + Long.toHexString(memberId) + " is closed");
+    }
+
+    /* The directory was used before, and its log is gone: deleted, or damaged and set aside. The next start finds the new log,
+     * and only what is remembered of the loss tells it from a group that begins. */
+    private void lookForLoss(GroupConfig config) throws IOException {
+        boolean isDiscarded = discarded.remove(config.group());
+        if (logIsLost || isDiscarded) {
+            parts.losses().add(config.group());
+        }
+        boolean isGone = parts.losses().has(config.group())
+                && (isDiscarded || !found.contains(config.group()));
+        if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
+            walLoop.executeAndWait(() -> {}); // Behind which the loss is durable.
+            throw new IOException("member " + Long.toHexString(parts.memberId())
+                    + " has run before, but its log is gone, and group " + config.group()
+                    + " has no other member to repair it: restore the member's directories, or"
+                    + " begin with empty ones");
+        }
+    }
+
+    private void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
+            throws IOException {
+        StorageAppend append = new StorageAppend(hardState, List.of(), Snapshot.EMPTY, List.of(),
+                null);
+        onWalLoop(group, () -> {
+            parts.writer().writeNow(group, resets, mark, append);
+            return true;
+        });
+    }
+
+    private <T> T onWalLoop(long group, Callable<T> change) throws IOException {
+        FutureTask<T> writing = new FutureTask<>(change);
+        walLoop.executeAndWait(writing);
+        if (!writing.isDone()) {
+            checkOpen();
+            throw new InterruptedIOException("interrupted while group " + group + " was written");
+        }
+        if (writing.state() == Future.State.FAILED) {
+            switch (writing.exceptionNow()) {
+                case IOException failed -> throw failed;
+                case RuntimeException failed -> throw failed;
+                case Throwable failed -> throw new IllegalStateException(failed);
+            }
+        }
+        return writing.resultNow();
+    }
+
+    int lowestVersion(long group) {
+        RunningNode<?> node = groups.get(group);
+        if (node == null) {
+            throw new IllegalArgumentException("group " + group + " is not started");
+        }
+        return introductions.lowestVersion(node.votingGroup().parts());
+    }
+
+    int version(long member) {
+        return introductions.version(member);
+    }
+
+    CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience) {
+        return questions.ask(member, question, patience);
+    }
+
+    void answerWith(Answerer answerer) {
+        questions.answerWith(answerer);
+    }
+
+    Network network() {
+        return parts.network();
+    }
+
+    List<HostPort> boundAddresses() {
+        return network() instanceof TcpNetwork tcp ? tcp.boundAddresses() : List.of();
+    }
+
+    long forces() {
+        return parts.writer().forces();
+    }
+
+    /** Stops all groups after an unexpected failure. The data stays. */
+    private void fail(Throwable cause) {
+        if (isClosingFiles) { // A late task finds its file closed.
+            return;
+        }
+        LOGGER.log(Level.ERROR, "a loop failed, the member stops", cause);
+        groups.values().forEach(group -> group.fail(cause));
+    }
+
+    CompletableFuture<Void> closeAsync() {
+        if (!closing.compareAndSet(false, true)) {
+            return closed;
+        }
+        List<CompletableFuture<?>> handedOver = new ArrayList<>();
+        groups.values().forEach(group -> handedOver.add(group.handOver()));
+        CompletableFuture<Void> timeUp = new CompletableFuture<>();
+        parts.nodeLoop().schedule(() -> timeUp.complete(null), HAND_OVER_NANOS);
+        CompletableFuture<?> unusedEnd = CompletableFuture.anyOf(timeUp, all(handedOver))
+                .whenComplete((ignored, failure) -> stopAll());
+        return closed;
+    }
+
+    private void stopAll() {
+        questions.close();
+        parts.snapshots().close();
+        List<CompletableFuture<?>> stopped = new ArrayList<>();
+        groups.values().forEach(group -> stopped.add(group.stop()));
+        CompletableFuture<?> unusedEnd = all(stopped)
+                .thenCompose(ignored -> parts.fileWork().close())
+                .whenComplete((ignored, failure) -> walLoop.execute(() -> {
+                    isClosingFiles = true;
+                    closeAndLog("log", parts.writer()::close);
+                    closeAndLog("member's record", record);
+                    parts.loops().background().execute(() -> {
+                        closeAndLog("network", transport::close);
+                        parts.applyLoop().execute(() -> { // Behind the last call of a state machine.
+                            endLoops();
+                            closed.complete(null);
+                        });
+                    });
+                }));
+    }
+
+    /** Closes {@code held}; a failure is only logged, so that the caller goes on closing. */
+    private static void closeAndLog(String what, Closeable held) {
+        try {
+            held.close();
+        } catch (IOException | RuntimeException e) {
+            LOGGER.log(Level.WARNING, what + " not closed", e);
+        }
+    }
+
+    private void endLoops() {
+        loops().forEach(EventLoop::close);
+    }
+
+    private List<EventLoop> loops() {
+        return List.of(walLoop, parts.applyLoop(), parts.nodeLoop());
+    }
+
+    private static CompletableFuture<Void> all(List<CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+    }
+
+    void close() {
+        CompletableFuture<Void> end = closeAsync();
+        if (loops().stream().anyMatch(EventLoop::inLoop)) {
+            return;
+        }
+        try {
+            end.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOGGER.log(Level.WARNING, "not closed in order", e);
+        }
+    }
+
+    /** Passes messages and notes of the peers to their groups. */
+    private final class Incoming implements NetworkListener {
+        @Override
+        public boolean receive(long group, Message message) {
+            RunningNode<?> node = groups.get(group);
+            if (node == null) {
+                unknownGroups.heard(group, message.from());
+            }
+            return node != null && (!introductions.counts(node.votingGroup(), message)
+                    || node.inbox().receive(message));
+        }
+
+        @Override
+        public void unreachable(long group, long peer) {
+            RunningNode<?> node = groups.get(group);
+            if (node != null) {
+                node.inbox().unreachable(peer);
+            }
+        }
+
+        @Override
+        public void dropped(long group, Message message) {
+            RunningNode<?> node = groups.get(group);
+            if (node != null) {
+                node.inbox().notSent(message);
+            }
+        }
+
+        @Override
+        public void connected(long peer) {
+            introductions.introduce(peer);
+        }
+
+        @Override
+        public void gone(long peer) {
+            groups.values().forEach(node -> node.inbox().gone(peer));
+        }
+
+        @Override
+        public Optional<Bytes> roster(long group) {
+            RunningNode<?> node = groups.get(group);
+            return node == null
+                    ? Optional.empty()
+                    : Optional.of(new Roster(parts.clusterId(), node.roster()).encode())
+                            .filter(roster -> roster.size() <= Network.NOTE_BYTES_MAX);
+        }
+
+        @Override
+        public void removedBy(long peer) {
+            /* It speaks for the groups that it is in; the only one here may have changed its members since. */
+            groups.values().stream().filter(
+                    node -> begun.size() + discarded.size() == 1
+                            || node.votingGroup().parts().members().contains(peer))
+                    .forEach(node -> node.removedBy(peer));
+        }
+
+        @Override
+        public void note(long from, Bytes note, Consumer<Bytes> reply) {
+            Optional<RefusalNote> refusal = RefusalNote.decode(note);
+            Optional<RemovalNote> removal = RemovalNote.decode(note);
+            Optional<QuestionNote> question = QuestionNote.decode(note);
+            if (refusal.isPresent()) {
+                group(refusal.get().group()).ifPresent(node -> node.inbox().refused(refusal.get()));
+            } else if (removal.isPresent()) {
+                group(removal.get().group()).ifPresent(node -> node.removedBy(from));
+            } else if (question.isPresent()) {
+                questions.heard(from, question.get(), reply);
+            } else {
+                introductions.note(from, note, reply);
+            }
+        }
+
+        private Optional<RunningNode<?>> group(long group) {
+            return Optional.ofNullable(groups.get(group));
+        }
+
+        @Override
+        public Optional<SnapshotSink> openSnapshot(long group, long from, SnapshotOffer offer)
+                throws IOException {
+            RunningNode<?> node = groups.get(group);
+            return node == null ? Optional.empty() : node.inbox().openSnapshot(from, offer);
+        }
+    }
+}
