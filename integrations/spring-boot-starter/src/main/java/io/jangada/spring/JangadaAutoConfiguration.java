@@ -17,14 +17,17 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
 /**
  * Opens a {@link RaftHost} from {@link JangadaProperties}. If the application has a bean of
  * {@link MemoryState} or {@link StateMachine}, this also starts a group of it, and offers its
- * {@link RaftNode}. Neither is lazy: the other members need this one's vote.
+ * {@link RaftNode}. Both start with the context's life cycle, after all beans exist. Neither is
+ * lazy: the other members need this one's vote.
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
@@ -43,10 +46,17 @@ public final class JangadaAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     RaftHost raftHost(JangadaProperties properties, RaftMetrics metrics,
-            ObjectProvider<RaftHostCustomizer> customizers) throws IOException {
+            ObjectProvider<RaftHostCustomizer> customizers) {
         RaftHostBuilder builder = properties.hostBuilder().metrics(metrics);
         customizers.orderedStream().forEach(one -> one.customize(builder));
-        return builder.open();
+        return builder.prepare();
+    }
+
+    @Bean(HostLifecycle.NAME)
+    @ConditionalOnSingleCandidate(RaftHost.class)
+    HostLifecycle raftLifecycle(RaftHost host, ObjectProvider<RunningGroup> group,
+            ConfigurableApplicationContext context) {
+        return new HostLifecycle(host, () -> group.ifAvailable(RunningGroup::watch), context);
     }
 
     @Bean
@@ -63,11 +73,8 @@ public final class JangadaAutoConfiguration {
             RaftMetrics metrics, ObjectProvider<GroupCustomizer> customizers) throws IOException {
         GroupConfig.Builder builder = properties.groupBuilder();
         customizers.orderedStream().forEach(one -> one.customize(builder));
-        RaftNode<?> node = host.start(builder.build(), machine);
-        if (metrics instanceof MicrometerMetrics meters) {
-            meters.watch(properties.group(), node);
-        }
-        return new RunningGroup(host, node);
+        return new RunningGroup(host, properties.group(), host.start(builder.build(), machine),
+                metrics);
     }
 
     /** Spring injects a bean whose type has a variable into {@code RaftNode<Anything>}. */

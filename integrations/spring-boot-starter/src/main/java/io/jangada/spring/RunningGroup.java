@@ -1,15 +1,25 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.spring;
 
+import io.jangada.micrometer.MicrometerMetrics;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftNode;
 
 /**
- * The bean that stops the member at the right moment. Spring destroys a bean after those that use
- * it, and before those that it uses. So the host hands leadership over after the last user of the
- * node has ended, and before the state machine's bean closes its files. Immutable.
+ * The starter's group. It stops the member, if {@link HostLifecycle} has not. Spring destroys a bean after those that use it, and before
+ * those that it uses. So the member stops after the last user of the node, and before the state machine's bean closes its files. Immutable.
  */
-record RunningGroup(RaftHost host, RaftNode<?> node) implements AutoCloseable {
+record RunningGroup(RaftHost host, long number, RaftNode<?> node, RaftMetrics metrics)
+        implements
+            AutoCloseable {
+    /** Registers the gauges. Call it once the host is open: reading a gauge would open it. */
+    void watch() {
+        if (metrics instanceof MicrometerMetrics meters) {
+            meters.watch(number, node);
+        }
+    }
+
     @Override
     public void close() {
         host.close();

@@ -67,6 +67,10 @@ class JangadaAutoConfigurationTest {
     }
 
     private ApplicationContextRunner member() {
+        return member(directory);
+    }
+
+    static ApplicationContextRunner member(Path directory) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(JangadaAutoConfiguration.class,
                         JangadaHealthAutoConfiguration.class))

@@ -1,0 +1,92 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.spring;
+
+import io.jangada.raftnode.RaftHost;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * Opens the host after the application's beans have started, and closes it before they stop. Thread-safe: the threads that start and stop
+ * the context write and read the volatile fields.
+ */
+final class HostLifecycle
+        implements
+            SmartLifecycle,
+            SmartInitializingSingleton,
+            ApplicationListener<ContextRefreshedEvent> {
+    static final String NAME = "raftLifecycle";
+
+    /** Below the web server (2,048 less than the default), and above Spring's executors (half of the default). */
+    private static final int PHASE = DEFAULT_PHASE - 4_096;
+    private static final Logger LOGGER = System.getLogger(HostLifecycle.class.getName());
+
+    private final RaftHost host;
+    private final Runnable opened;
+    private final ConfigurableApplicationContext context;
+    private final RelatedBeans beans;
+    private volatile boolean isRunning;
+    private volatile boolean isRefreshed;
+
+    HostLifecycle(RaftHost host, Runnable opened, ConfigurableApplicationContext context) {
+        this.host = host;
+        this.opened = opened;
+        this.context = context;
+        beans = new RelatedBeans(context.getBeanFactory());
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        beans.orderAround(NAME);
+    }
+
+    @Override
+    public void start() {
+        try {
+            host.open();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed.getMessage(), failed);
+        }
+        isRunning = true;
+        opened.run();
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            isRefreshed = true;
+        }
+    }
+
+    @Override
+    public void stop() {
+        if (isRefreshed && !context.isClosed()) {
+            return; // The context may start again, but a host opens only once.
+        }
+        List<String> lateUsers = beans.usersWithDestroyMethod();
+        if (lateUsers.isEmpty()) {
+            host.close();
+        } else {
+            LOGGER.log(Level.INFO, "the member runs until Spring has destroyed the beans {0},"
+                    + " because their destroy methods may use it", lateUsers);
+        }
+        isRunning = false;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

@@ -1,0 +1,232 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.MemoryState;
+import io.jangada.raftnode.MemoryStateMachine;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftObserver;
+import io.jangada.spring.JangadaAutoConfigurationTest.Count;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.annotation.PreDestroy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+
+class HostLifecycleTest {
+    @TempDir
+    Path directory;
+
+    /** A bean with a life cycle. */
+    static class Phased implements SmartLifecycle {
+        private final int phase;
+        private volatile boolean isRunning;
+        Runnable atStart = () -> {};
+        Runnable atStop = () -> {};
+
+        Phased(int phase) {
+            this.phase = phase;
+        }
+
+        @Override
+        public void start() {
+            atStart.run();
+            isRunning = true;
+        }
+
+        @Override
+        public void stop() {
+            atStop.run();
+            isRunning = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isRunning;
+        }
+
+        @Override
+        public int getPhase() {
+            return phase;
+        }
+    }
+
+    /** Publishes, for each command, whether its connection runs. */
+    record Publishing(Phased connection, ApplicationEventPublisher events)
+            implements
+                MemoryState<Long> {
+        @Override
+        public Long apply(Bytes command) {
+            events.publishEvent(connection.isRunning());
+            return 0L;
+        }
+
+        @Override
+        public Bytes save() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public void load(Bytes saved) {}
+    }
+
+    static final class Listener {
+        final List<Boolean> heard = new CopyOnWriteArrayList<>();
+
+        @EventListener
+        void applied(Boolean isConnected) {
+            heard.add(isConnected);
+        }
+    }
+
+    private ApplicationContextRunner member() {
+        return JangadaAutoConfigurationTest.member(directory);
+    }
+
+    private static Object propose(RaftNode<?> node) {
+        ProposalResult<?> result = node.propose(Bytes.utf8("+")).join();
+        return result instanceof ProposalResult.Applied<?> applied ? applied.result() : result;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MIN_VALUE, SmartLifecycle.DEFAULT_PHASE})
+    void theGroupRunsOnlyWhileTheBeansOfItsStateRun(int phase) {
+        Phased connection = new Phased(phase);
+        List<Boolean> stopped = new ArrayList<>();
+        var application = member().withBean(Phased.class, () -> connection)
+                .withBean(Publishing.class).withBean(Listener.class);
+        connection.atStart = () -> assertThat(directory).isEmptyDirectory();
+        application.run(context -> propose(context.getBean(RaftNode.class)));
+        connection.atStart = () -> {};
+
+        application.run(context -> {
+            RaftNode<?> node = context.getBean(RaftNode.class);
+            connection.atStop = () -> stopped.add(node.status().stopped());
+            propose(node);
+            assertThat(context.getBean(Listener.class).heard).containsExactly(true, true);
+        });
+
+        assertThat(stopped).containsExactly(true);
+    }
+
+    record Sender(RaftNode<Long> node) {}
+
+    /** Uses the node through another bean, in a phase before the member's. */
+    static final class Consumer extends Phased {
+        Consumer(Sender sender) {
+            super(0);
+            atStart = () -> propose(sender.node());
+            atStop = atStart;
+        }
+    }
+
+    record Annotated(Sender sender) {
+        @PreDestroy
+        void leave() {
+            propose(sender.node());
+        }
+    }
+
+    public record Inferred(Sender sender) {
+        public void shutdown() {
+            propose(sender.node());
+        }
+    }
+
+    static final class WithInferred {
+        @Bean
+        Inferred inferred(Sender sender) {
+            return new Inferred(sender);
+        }
+    }
+
+    record Impatient(RaftNode<Long> node) {
+        Impatient {
+            propose(node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Consumer, 2", "Annotated, 1", "WithInferred, 1", "Impatient, 1"})
+    void aBeanMayProposeWhileItStartsOrEnds(String user, long commands) throws Exception {
+        var application = member().withBean(Count.class).withBean(Sender.class);
+        application.withBean(Class.forName(getClass().getName() + "$" + user))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        application.run(context -> assertThat(propose(context.getBean(RaftNode.class)))
+                .isEqualTo(commands + 1));
+    }
+
+    /** Starts a group of its own, and observes it. */
+    static final class OwnGroup {
+        final CompletableFuture<Long> leader = new CompletableFuture<>();
+
+        OwnGroup(RaftHost host) throws IOException {
+            host.start(GroupConfig.builder(2, GroupStart.NEW,
+                    List.of(Member.of(host.memberId(), "127.0.0.1:0"))).build(),
+                    new MemoryStateMachine<>(new Count())).addObserver(new RaftObserver() {
+                        @Override
+                        public void leaderChanged(long id, long term) {
+                            leader.complete(id);
+                        }
+                    });
+        }
+    }
+
+    @Test
+    void groupsObserversAndMetersWaitForTheStart() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        Phased unrelated = new Phased(0);
+        unrelated.atStart = () -> {
+            meters.getMetersAsString();
+            assertThat(directory).isEmptyDirectory();
+        };
+        member().withBean(Count.class).withBean(OwnGroup.class)
+                .withBean(SimpleMeterRegistry.class, () -> meters)
+                .withBean(Phased.class, () -> unrelated)
+                .run(context -> assertThat(context.getBean(OwnGroup.class).leader.get())
+                        .isEqualTo(1));
+    }
+
+    @Test
+    void theMemberOutlivesAStopOfTheContext() {
+        member().withBean(Count.class).run(context -> {
+            context.stop();
+            context.start();
+
+            assertThat(propose(context.getBean(RaftNode.class))).isEqualTo(1L);
+        });
+    }
+
+    @Test
+    void aTakenPortFailsTheStart() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+            member().withBean(Count.class).withPropertyValues("jangada.members.1=" + address)
+                    .run(context -> assertThat(context).getFailure().cause()
+                            .hasMessageContaining(address));
+        }
+    }
+}
