@@ -82,7 +82,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <grpc.version>1.86.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The libraries are generated and compiled with gRPC's own protobuf, so that they run with it and with any later one. -->
     <protobuf.oldest>3.25.9</protobuf.oldest>
