@@ -7,6 +7,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.grpc.ClientContext;
 import java.io.IOException;
+import java.net.URI;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +32,7 @@ final class CollectorChannel {
                 .collect(Collectors.joining(", "));
         try {
             NettyChannelBuilder channel = NettyChannelBuilder.forAddress(collector.host(),
-                    collector.hostPort().port());
+                    URI.create(collector.text()).getPort());
             if (files.isEmpty()) {
                 return channel.usePlaintext().build();
             }
