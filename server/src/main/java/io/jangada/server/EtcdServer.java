@@ -161,7 +161,7 @@ public final class EtcdServer implements AutoCloseable {
         this.loop = loops.loop("server-" + config.name(), ending::failed);
         this.watchLoop = loops.loop("watch-" + config.name(), ending::failed);
         this.tls = new MemberTls(config, loops.background());
-        this.leases = new LeaseKeeper(loop, loops.clock());
+        this.leases = new LeaseKeeper(loop, loops.clock(), options.leaseCheckpointInterval());
         this.readers = readers("read-");
         this.shortReaders = readers("short-read-");
     }
