@@ -56,6 +56,23 @@ class StartErrorsIT {
         assertNothingWritten();
     }
 
+    /** Bitnami's script reads the log of an ended process for ever, unless it finds this level. */
+    @Test
+    void programCalledEtcdLogsAFatalLineFirst() throws Exception {
+        Path file = Files.writeString(folder.resolve("file"), "not a folder");
+
+        Program.Result result = Program.run(Map.of(),
+                List.of(Path.of(Program.path()).resolveSibling("etcd").toString(),
+                        "--data-dir=" + file, "--listen-client-urls=http://127.0.0.1:0",
+                        "--advertise-client-urls=http://127.0.0.1:1",
+                        "--listen-peer-urls=http://127.0.0.1:0"));
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.output().lines()).satisfiesExactly(
+                line -> assertThat(line).contains("\"level\":\"fatal\"", file.toString()),
+                line -> assertThat(line).startsWith("jangada: "));
+    }
+
     @Test
     void busyPort() throws Exception {
         try (var busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
