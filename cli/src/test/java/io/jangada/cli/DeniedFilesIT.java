@@ -39,6 +39,7 @@ class DeniedFilesIT {
         SERVER + "--cert-file=file --key-file=file --listen-client-urls=https://127.0.0.1:0",
         SERVER + "--auth-token=jwt,sign-method=RS256,priv-key=file",
         SERVER + "--auth-token=jwt,sign-method=HS256,priv-key=file",
+        "get key --cacert=file --endpoints=https://127.0.0.1:1",
         "snapshot restore file --data-dir=data"})
     void aFileIsNamedWithItsOwnerTheUserAndTheRemedy(String command) {
         assertThat(refusal("install -o 4711 -g 4712 -m 640 /dev/null file", command)).endsWith(
@@ -69,7 +70,8 @@ class DeniedFilesIT {
     private String refusal(String preparation, String command) {
         Program.Result result = shell(preparation
                 + "; exec setpriv --bounding-set -all --inh-caps -all \"$1\" " + command);
-        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        assertThat(result.exitCode()).as(result.output())
+                .isEqualTo(command.startsWith("get ") ? 128 : 1);
         assertThat(result.output()).doesNotContain("Exception");
         return result.output().lines().toList().getLast().replace(folder.toString(), "@");
     }

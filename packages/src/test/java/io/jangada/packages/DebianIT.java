@@ -67,7 +67,8 @@ class DebianIT {
             assertThat(member.user()).isNotZero();
             assertThat(member.jvm().info().command().orElseThrow())
                     .contains("/usr/lib/jangada/").endsWith("/runtime/bin/java");
-            Path home = Path.of("/proc/" + member.jvm().pid(), "root/usr/lib/jangada");
+            long pid = member.jvm().pid();
+            Path home = Path.of("/proc/" + pid, "root/usr/lib/jangada");
             Contents.hasOnlyTheNativeLibrariesOf(Built.ARCHITECTURE, home);
             Contents.hasAllLicences(home);
             assertThat(member.beside("cat /usr/share/doc/jangada/copyright"))
@@ -77,8 +78,10 @@ class DebianIT {
 
             member.hasTheKey(url);
             assertThat(member.await(url + "/console/main.js")).contains("import");
-            // Only now does the JVM load its libraries for management.
             assertThat(member.await(url + "/metrics")).contains("jvm_memory_used_bytes");
+            // A recording needs files of the runtime that the member has not opened yet.
+            assertThat(member.beside(System.getProperty("java.home") + "/bin/jcmd " + pid
+                    + " JFR.start")).contains("Started recording");
             member.stop();
             assertThat(member.log()).contains("\"name\":\"edited\"",
                     "kept: /var/lib/jangada jangada 700",
