@@ -1,0 +1,65 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.rollout;
+
+import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.print.CommandFailure;
+import io.jangada.network.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command of the chart's jobs. Only the chart calls it. */
+@Command(name = "kubernetes-rollout", hidden = true, description = "Bring the pods and members of a Helm release up to date. The chart runs this command.", mixinStandardHelpOptions = true)
+public final class RolloutCommand implements Callable<Integer> {
+    @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Option(names = "--release", required = true, paramLabel = "NAME", description = "The Helm release.")
+    private String release = "";
+
+    @Option(names = "--members", required = true, paramLabel = "N", description = "How many members it should have.")
+    private int wanted;
+
+    @Option(names = "--peer-url", required = true, paramLabel = "URL", description = "The peer URL of a pod; once for each pod that the release can have, in order.")
+    private List<String> peerUrls = new ArrayList<>();
+
+    @Option(names = "--service-account", required = true, paramLabel = "DIRECTORY", description = "Where the files of the pod's service account are.")
+    private Path account = Path.of("");
+
+    @Option(names = "--shrink", description = "Only remove the surplus members, while their pods still exist.")
+    private boolean shrinks;
+
+    /** Flags that picocli will set. */
+    public RolloutCommand() {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (wanted < 1 || wanted > peerUrls.size()) {
+            throw CommandFailure
+                    .badArguments("--members is " + wanted + ", but must be 1 to " + peerUrls.size()
+                            + ", the number of peer URLs");
+        }
+        var address = new HostPort(variable("KUBERNETES_SERVICE_HOST"),
+                Integer.parseInt(variable("KUBERNETES_SERVICE_PORT")));
+        var objects = new ReleaseObjects(new ApiServer(address, account),
+                Files.readString(account.resolve("namespace")).strip(), release);
+        var members = new Members(client, peerUrls);
+        new Rollout(objects, members).run(seen -> {
+            var rules = new Rules(seen, wanted, members::ids);
+            return shrinks ? rules.shrink() : rules.rollOut();
+        });
+        return 0;
+    }
+
+    private static String variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).orElseThrow(
+                () -> CommandFailure.error(name + " is not set: this command runs only in a pod"));
+    }
+}

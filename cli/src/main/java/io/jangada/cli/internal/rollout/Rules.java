@@ -1,0 +1,125 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.rollout;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the next step that keeps the quorum. It changes nothing itself.
+ *
+ * @param wanted how many members the chart wants: those of the pods with the lowest ordinals
+ * @param members gives the IDs of the cluster's members, by ordinal. That needs a quorum, and perhaps a user. So the rules ask only if a
+ *     member may be missing or surplus
+ */
+record Rules(Release release, int wanted, Supplier<Map<Integer, Long>> members) {
+
+    /** The next step before Helm lowers the number of pods. Kubernetes then deletes only pods that are no members any more. */
+    Step shrink() {
+        if (release.replicas() <= wanted) {
+            return new Step.Done();
+        }
+        // The new, smaller disruption budget would count a removed member that still looks ready.
+        return removeSurplus(members.get()).orElseGet(
+                () -> release.pods().stream()
+                        .anyMatch(pod -> pod.ordinal() >= wanted && pod.isReady())
+                                ? new Step.Wait("a removed member still runs")
+                                : new Step.Done());
+    }
+
+    /** The next step after Helm has changed the StatefulSet. */
+    Step rollOut() {
+        if (release.isShrinking()) {
+            return new Step.Wait("another job removes members");
+        }
+        if (release.replicas() != wanted) {
+            return new Step.Wait(
+                    "the StatefulSet has " + release.replicas() + " replicas, but the chart has "
+                            + wanted + " members");
+        }
+        if (!release.isFounded() && release.readyCount() > 0) {
+            return new Step.MarkFounded();
+        }
+        return restartBroken().or(this::changeMembers).or(this::awaitWanted).or(this::restartReady)
+                .orElseGet(Step.Done::new);
+    }
+
+    /* The new template may be the repair, so such a pod must not wait until it is ready. */
+    private Optional<Step> restartBroken() {
+        return release.pods().stream().filter(pod -> pod.isOutdated() && isDispensable(pod))
+                .findFirst().map(Step.DeletePod::new);
+    }
+
+    private boolean isDispensable(Release.Pod pod) {
+        int membersMax = Math.max(wanted, release.claims().size());
+        boolean hasMajority = release.readyCount() > membersMax / 2;
+        boolean isClusterDown = release.pods().stream()
+                .noneMatch(one -> one.isReady() || one.health() == Release.Health.UNREADY);
+        return switch (pod.health()) {
+            case STOPPED -> true;
+            case STUCK -> hasMajority || isClusterDown;
+            case UNREADY -> hasMajority;
+            case TERMINATING, READY, AVAILABLE -> false;
+        };
+    }
+
+    private Optional<Step> changeMembers() {
+        boolean mayDiffer = release.readyCount() != wanted
+                || release.claims().stream().anyMatch(claim -> claim.ordinal() >= wanted);
+        if (!mayDiffer || release.readyCount() == 0) {
+            return Optional.empty();
+        }
+        Map<Integer, Long> ids = members.get();
+        return deleteRetired(ids).or(() -> addMissing(ids)).or(() -> removeSurplus(ids));
+    }
+
+    /* Kubernetes keeps a deleted claim as long as a pod uses it. The next pod then gets a new one. */
+    private Optional<Step> deleteRetired(Map<Integer, Long> ids) {
+        return release.claims().stream()
+                .filter(claim -> claim.isRetired() && !ids.containsKey(claim.ordinal()))
+                .<Step>flatMap(claim -> claim.isTerminating()
+                        ? release.pod(claim.ordinal()).stream()
+                                .filter(pod -> pod.health() != Release.Health.TERMINATING)
+                                .map(Step.DeletePod::new)
+                        : Stream.of(new Step.DeleteClaim(claim)))
+                .findFirst();
+    }
+
+    /* A new member votes only once it has the log (ADR 6), so it costs no quorum. */
+    private Optional<Step> addMissing(Map<Integer, Long> ids) {
+        return release.claims().stream().filter(claim -> !claim.isRetired())
+                .map(Release.Claim::ordinal)
+                .filter(ordinal -> ordinal < wanted && !ids.containsKey(ordinal))
+                .min(Comparator.naturalOrder()).map(Step.AddMember::new);
+    }
+
+    /* Members that are down go first: the others may be needed for the quorum that removes them. */
+    private Optional<Step> removeSurplus(Map<Integer, Long> ids) {
+        return ids.keySet().stream().filter(ordinal -> ordinal >= wanted)
+                .min(Comparator.comparing(release::isAvailable)
+                        .thenComparing(Comparator.reverseOrder()))
+                .map(ordinal -> awaitWanted().or(() -> retire(ordinal))
+                        .orElse(new Step.RemoveMember(ordinal, requireNonNull(ids.get(ordinal)))));
+    }
+
+    private Optional<Step> retire(int ordinal) {
+        return release.claim(ordinal).filter(claim -> !claim.isRetired())
+                .map(Step.RetireClaim::new);
+    }
+
+    private Optional<Step> awaitWanted() {
+        return IntStream.range(0, wanted).filter(ordinal -> !release.isAvailable(ordinal)).boxed()
+                .findFirst().map(ordinal -> new Step.Wait("pod " + ordinal + " is not available"));
+    }
+
+    private Optional<Step> restartReady() {
+        return release.pods().reversed().stream()
+                .filter(pod -> pod.ordinal() < wanted && pod.isOutdated()).findFirst()
+                .map(Step.EvictPod::new);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The program of the Helm chart's jobs. It restarts pods, and adds and removes members, without taking the quorum (ADR 22). It keeps no
+ * state: it looks at the release, takes one step, and looks again. So it may be killed at any moment.
+ */
+@NullMarked
+package io.jangada.cli.internal.rollout;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,165 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** In the tables, a release is the health of its pods, in order. A star marks an outdated pod, and a dash a pod that does not exist. */
+class RulesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVAILABLE   AVAILABLE   AVAILABLE  | done
+            AVAILABLE*  AVAILABLE*  AVAILABLE* | evict 2
+            AVAILABLE*  AVAILABLE*  AVAILABLE  | evict 1
+            AVAILABLE*  AVAILABLE*  READY      | wait
+            AVAILABLE*  AVAILABLE*  STOPPED    | wait
+            UNREADY     AVAILABLE*  AVAILABLE* | wait
+            TERMINATING* AVAILABLE* AVAILABLE* | wait
+            -           AVAILABLE*  AVAILABLE* | wait
+            AVAILABLE*                         | evict 0
+            """)
+    void aReadyPodRestartsOnlyWhileAllAreAvailable(String pods, String step) {
+        assertThat(rollOut(release(pods))).isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            UNREADY*  AVAILABLE*  AVAILABLE* | delete 0
+            STOPPED   STOPPED*    UNREADY*   | delete 1
+            STOPPED   STUCK*      STUCK*     | delete 1
+            STOPPED   UNREADY*    AVAILABLE* | wait
+            STOPPED   STUCK*      AVAILABLE* | wait
+            UNREADY*  UNREADY*    UNREADY*   | wait
+            UNREADY   STUCK*      STUCK*     | wait
+            """)
+    void aBrokenPodRestartsUnlessTheQuorumMayNeedIt(String pods, String step) {
+        assertThat(rollOut(release(pods))).isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVAILABLE AVAILABLE AVAILABLE | 3 | remove 2
+            AVAILABLE STOPPED   AVAILABLE | 3 | remove 1
+            AVAILABLE -         AVAILABLE | 3 | remove 1
+            STOPPED   AVAILABLE AVAILABLE | 3 | wait
+            AVAILABLE AVAILABLE STOPPED   | 1 | wait
+            AVAILABLE STOPPED   STOPPED   | 1 | done
+            """)
+    void surplusMembersLeaveWhileTheOthersAreAvailable(String pods, int memberCount, String step) {
+        assertThat(text(new Rules(retired(release(pods), false), 1, members(memberCount)).shrink()))
+                .isEqualTo(step);
+    }
+
+    @Test
+    void aClaimIsMarkedBeforeItsMemberIsRemoved() {
+        assertThat(
+                text(new Rules(release("AVAILABLE AVAILABLE AVAILABLE"), 1, members(3)).shrink()))
+                .isEqualTo("retire 2");
+    }
+
+    @Test
+    void aRemovedMemberGetsANewVolumeBeforeItIsAddedAgain() {
+        Release fresh = release("AVAILABLE AVAILABLE STOPPED");
+        assertThat(Stream
+                .of(retired(fresh, false), retired(fresh, true),
+                        retired(release("AVAILABLE AVAILABLE -"), true), fresh)
+                .map(release -> text(new Rules(release, 3, members(2)).rollOut())))
+                .containsExactly("delete claim 2", "delete 2", "wait", "add 2");
+    }
+
+    @Test
+    void theClaimOfAMemberAndAClaimWithoutTheMarkStay() {
+        assertThat(rollOut(retired(release("AVAILABLE AVAILABLE STOPPED"), false)))
+                .isEqualTo("wait");
+        Release three = release("AVAILABLE - -");
+        assertThat(rollOut(new Release(1, three.pods(), three.claims(), true, false)))
+                .isEqualTo("done");
+    }
+
+    @Test
+    void membersWithoutPodsAreRemovedBeforeAnyRestart() {
+        Release five = retired(release("AVAILABLE* AVAILABLE* AVAILABLE* - -"), false);
+        var scaled = new Release(3, five.pods(), five.claims(), true, false);
+        assertThat(text(new Rules(scaled, 3, members(5)).rollOut())).isEqualTo("remove 4");
+    }
+
+    @Test
+    void restartsAndRollbacksNeedNoUser() {
+        var rules = new Rules(release("AVAILABLE* AVAILABLE* AVAILABLE*"), 3, () -> {
+            throw new AssertionError("asked for the members");
+        });
+        assertThat(text(rules.rollOut())).isEqualTo("evict 2");
+        assertThat(text(rules.shrink())).isEqualTo("done");
+    }
+
+    @Test
+    void anEarlierJobYieldsToALaterChange() {
+        Release three = release("AVAILABLE* AVAILABLE* AVAILABLE*");
+        assertThat(rollOut(new Release(3, three.pods(), three.claims(), true, true)))
+                .isEqualTo("wait");
+        assertThat(text(new Rules(three, 1, members(3)).rollOut())).isEqualTo("wait");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNREADY UNREADY -, wait", "READY UNREADY -, mark founded"})
+    void theClusterIsFoundedOnceAMemberIsReady(String pods, String step) {
+        Release three = release(pods);
+        assertThat(rollOut(new Release(3, three.pods(), three.claims(), false, false)))
+                .isEqualTo(step);
+    }
+
+    private static String rollOut(Release release) {
+        return text(new Rules(release, release.replicas(), members(release.replicas())).rollOut());
+    }
+
+    private static Release release(String text) {
+        List<Release.Pod> pods = new ArrayList<>();
+        List<Release.Claim> claims = new ArrayList<>();
+        for (String word : text.split(" +", 0)) {
+            if (!word.equals("-")) {
+                pods.add(new Release.Pod(claims.size(), "",
+                        Release.Health.valueOf(word.replace("*", "")), word.endsWith("*")));
+            }
+            claims.add(new Release.Claim(claims.size(), "", false, false));
+        }
+        return new Release(claims.size(), pods, claims, true, false);
+    }
+
+    /** With the mark on all claims. */
+    private static Release retired(Release release, boolean isTerminating) {
+        return new Release(release.replicas(), release.pods(),
+                release.claims().stream()
+                        .map(claim -> new Release.Claim(claim.ordinal(), "", true, isTerminating))
+                        .toList(),
+                true, false);
+    }
+
+    private static Supplier<Map<Integer, Long>> members(int count) {
+        return () -> IntStream.range(0, count).boxed()
+                .collect(Collectors.toMap(ordinal -> ordinal, Integer::longValue));
+    }
+
+    private static String text(Step step) {
+        return switch (step) {
+            case Step.Done ignored -> "done";
+            case Step.Wait ignored -> "wait";
+            case Step.MarkFounded ignored -> "mark founded";
+            case Step.EvictPod(var pod) -> "evict " + pod.ordinal();
+            case Step.DeletePod(var pod) -> "delete " + pod.ordinal();
+            case Step.AddMember(int ordinal) -> "add " + ordinal;
+            case Step.RetireClaim(var claim) -> "retire " + claim.ordinal();
+            case Step.RemoveMember remove -> "remove " + remove.memberId();
+            case Step.DeleteClaim(var claim) -> "delete claim " + claim.ordinal();
+        };
+    }
+}
