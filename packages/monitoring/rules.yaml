@@ -14,6 +14,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Half or more of the members of {{ $labels.job }} are down. Start them."
+      # A pod without an address is no target, so it has no "up" at all. The other members still miss it.
+      - alert: JangadaMemberUnreachable
+        expr: max by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No member of {{ $labels.job }} reaches member {{ $labels.Remote }}. Check that it runs, and its network."
+      - alert: JangadaNoTargets
+        expr: >-
+          (max by (job) (max_over_time(up{job=~".*jangada.*"}[1d])) unless on (job) up)
+          or on () absent(up{job=~".*jangada.*"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no member of {{ or $labels.job \"any cluster\" }}. Check the pods, and the job's targets."
       # Each member judges itself. The rules below these two also work for members of earlier releases, which do not.
       - alert: JangadaHealthProblem
         expr: jangada_server_health{job=~".*jangada.*"} == 2

@@ -19,6 +19,14 @@ tests:
       - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="Unavailable"}', values: 0+1x30}
       - {series: 'process_open_fds{job="sound-jangada", instance="a"}', values: 70+0x30}
       - {series: 'process_max_fds{job="sound-jangada", instance="a"}', values: 100+0x30}
+      - {series: 'etcd_network_active_peers{job="sound-jangada", instance="a", Remote="restarted"}', values: 1+0x27 0 0 0}
+      - {series: 'etcd_network_active_peers{job="sound-jangada", instance="a", Remote="removed"}', values: 1+0x5 0 stale}
+      - {series: 'up{job="sound-jangada", instance="removed"}', values: 1+0x5 0 stale}
+
+      - {series: 'up{job="jangada-without-pods", instance="d"}', values: 1+0x5 stale}
+      - {series: 'up{job="jangada-without-a-pod", instance="e"}', values: 1+0x5 stale}
+      - {series: 'up{job="jangada-without-a-pod", instance="f"}', values: 1+0x30}
+      - {series: 'etcd_network_active_peers{job="jangada-without-a-pod", instance="f", Remote="e"}', values: 1+0x5 0+0x25}
 
       - {series: 'up{job="jangada", instance="b"}', values: 1+0x30}
       - {series: 'up{job="jangada", instance="c"}', values: 0+0x30}
@@ -51,3 +59,13 @@ tests:
           - {labels: '{job="jangada", alertname="JangadaQuotaNearlyUsed"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaCallsFail"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaFewOpenFilesLeft"}', value: 1}
+          - {labels: '{job="jangada-without-a-pod", alertname="JangadaMemberUnreachable"}', value: 1}
+          - {labels: '{job="jangada-without-pods", alertname="JangadaNoTargets"}', value: 1}
+  # Prometheus remembers no target at all.
+  - interval: 1m
+    alert_rule_test:
+      - alertname: JangadaNoTargets
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "Prometheus finds no member of any cluster. Check the pods, and the job's targets."}

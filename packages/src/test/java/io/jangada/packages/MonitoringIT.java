@@ -30,7 +30,8 @@ class MonitoringIT {
     /** The words of PromQL that the queries use, and what Prometheus itself adds to a member's metrics. */
     private static final Set<String> OF_PROMETHEUS = Set.of("by", "count", "group_right",
             "histogram_quantile",
-            "increase", "max", "offset", "on", "rate", "sum", "up", "job", "instance");
+            "absent", "increase", "max", "max_over_time", "or", "unless", "offset", "on", "rate",
+            "sum", "up", "job", "instance");
 
     /** All values of the key {@code expr}, at any depth. JSON is YAML, too. */
     private static List<String> queries(Path file) throws IOException {
@@ -78,13 +79,28 @@ class MonitoringIT {
         Set<String> used = names(
                 Stream.concat(queries(RULES).stream(), queries(DASHBOARD).stream()));
         used.removeAll(OF_PROMETHEUS);
-        try (Pods pods = new Pods(folder)) {
-            pods.startAll();
-            Member member = pods.member(0);
-            member.put(pods.url(0, "client"));
-            String metrics = member.await(pods.url(0, "metrics") + "/metrics");
+        String url = Member.freeUrl();
+        List<String> peers = List.of(Member.freeUrl(), Member.freeUrl());
+        try (Member member = start(folder, 0, url, peers);
+                Member peer = start(folder, 1, Member.freeUrl(), peers)) {
+            member.put(url);
+            String metrics = member.await(url + "/metrics");
+            peer.stop();
             assertThat(used).hasSizeGreaterThan(25)
                     .isSubsetOf(names(metrics.lines().filter(line -> !line.startsWith("#"))));
         }
+    }
+
+    private static Member start(Path folder, int number, String url, List<String> peers)
+            throws IOException {
+        return new Member(
+                List.of(Built.ETCD, "--name=m" + number,
+                        "--data-dir=" + folder.resolve("m" + number),
+                        "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=" + peers.get(number),
+                        "--initial-advertise-peer-urls=" + peers.get(number),
+                        "--initial-cluster=m0=" + peers.get(0) + ",m1=" + peers.get(1)),
+                Map.of("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1"),
+                folder.resolve("log" + number));
     }
 }
