@@ -3,8 +3,8 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: jangada
-  namespace: default
+  name: "jangada"
+  namespace: "default"
   labels:
     app.kubernetes.io/name: jangada
     app.kubernetes.io/instance: "jangada"
@@ -17,12 +17,83 @@ spec:
       app.kubernetes.io/instance: "jangada"
 
 ---
+# Source: jangada/templates/rollout-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: jangada-rollout
+  namespace: "default"
+---
+# Source: jangada/templates/members.yaml
+# Only a member with an empty volume uses these variables. Once the cluster exists, the rollout job adds
+# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then join the cluster, and never found another one.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: jangada-members
+  namespace: "default"
+  labels:
+    app.kubernetes.io/name: jangada
+    app.kubernetes.io/instance: "jangada"
+data:
+  ETCD_INITIAL_CLUSTER: "jangada-0=http://jangada-0.jangada-members.default.svc.cluster.local:2380,jangada-1=http://jangada-1.jangada-members.default.svc.cluster.local:2380,jangada-2=http://jangada-2.jangada-members.default.svc.cluster.local:2380"
+
+---
+# Source: jangada/templates/rollout-account.yaml
+# The jobs can change only the objects of this release.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: jangada-rollout
+  namespace: "default"
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    resourceNames: ["jangada"]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods, persistentvolumeclaims]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [jangada-members]
+    verbs: [get, update]
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: ["jangada-0","jangada-1","jangada-2","jangada-3","jangada-4","jangada-5","jangada-6"]
+    verbs: [delete]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames: ["jangada-0","jangada-1","jangada-2","jangada-3","jangada-4","jangada-5","jangada-6"]
+    verbs: [create]
+  # The first member is never removed.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    resourceNames: ["data-jangada-1","data-jangada-2","data-jangada-3","data-jangada-4","data-jangada-5","data-jangada-6"]
+    verbs: [get, update, delete]
+---
+# Source: jangada/templates/rollout-account.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: jangada-rollout
+  namespace: "default"
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: jangada-rollout
+subjects:
+  - kind: ServiceAccount
+    name: jangada-rollout
+    namespace: "default"
+
+---
 # Source: jangada/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: jangada
-  namespace: default
+  name: "jangada"
+  namespace: "default"
   labels:
     app.kubernetes.io/name: jangada
     app.kubernetes.io/instance: "jangada"
@@ -39,7 +110,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: jangada-members
-  namespace: default
+  namespace: "default"
   labels:
     app.kubernetes.io/name: jangada
     app.kubernetes.io/instance: "jangada"
@@ -61,8 +132,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: jangada
-  namespace: default
+  name: "jangada"
+  namespace: "default"
   labels:
     app.kubernetes.io/name: jangada
     app.kubernetes.io/instance: "jangada"
@@ -71,8 +142,9 @@ spec:
   replicas: 3
   # No member is ready before a majority runs.
   podManagementPolicy: Parallel
+  # With Parallel, a RollingUpdate deletes a pod even while another one is down. The rollout job restarts the pods instead.
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -107,9 +179,13 @@ spec:
                     app.kubernetes.io/instance: "jangada"
       containers:
         - name: jangada
-          image: jangada:0.1.0-SNAPSHOT
+          image: "jangada:0.1.0-SNAPSHOT"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           command: [/usr/local/bin/etcd]
-          # A member with an empty volume needs no other flags: the others notice the loss, and send it the data.
           args:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/etcd/data
@@ -118,8 +194,11 @@ spec:
             - --listen-peer-urls=http://0.0.0.0:2380
             - --initial-advertise-peer-urls=http://$(POD_NAME).jangada-members.default.svc.cluster.local:2380
             - --listen-metrics-urls=http://0.0.0.0:2381
-            - --initial-cluster=jangada-0=http://jangada-0.jangada-members.default.svc.cluster.local:2380,jangada-1=http://jangada-1.jangada-members.default.svc.cluster.local:2380,jangada-2=http://jangada-2.jangada-members.default.svc.cluster.local:2380
             - --initial-cluster-token=default.jangada
+          # The members are not in this template, so a change of their number restarts no pod.
+          envFrom:
+            - configMapRef:
+                name: jangada-members
           env:
             - name: POD_NAME
               valueFrom:
@@ -159,11 +238,6 @@ spec:
             requests:
               cpu: 500m
               memory: 1536Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - name: data
               mountPath: /var/lib/etcd
@@ -179,4 +253,65 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            storage: 8Gi
+            storage: "8Gi"
+
+---
+# Source: jangada/templates/rollout.yaml
+# Adds the missing members, and restarts the outdated pods one after the other. It waits as long as a pod is down.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: jangada-rollout-c1b8c80a
+  namespace: "default"
+  labels:
+    app.kubernetes.io/name: jangada-rollout
+    app.kubernetes.io/instance: "jangada"
+spec:
+  # Each drain of its node counts as a failure.
+  backoffLimit: 100
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: jangada-rollout
+        app.kubernetes.io/instance: "jangada"
+    spec:
+      restartPolicy: OnFailure
+      serviceAccountName: jangada-rollout
+      # Their variables, such as JANGADA_PORT, look like flags.
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: rollout
+          command: [/usr/local/bin/jangada, kubernetes-rollout]
+          args:
+            - --release=jangada
+            - --members=3
+            - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
+            - --peer-url=http://jangada-0.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-1.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-2.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-3.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-4.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-5.jangada-members.default.svc.cluster.local:2380
+            - --peer-url=http://jangada-6.jangada-members.default.svc.cluster.local:2380
+          image: "jangada:0.1.0-SNAPSHOT"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          resources: {"limits":{"memory":"256Mi"},"requests":{"cpu":"100m","memory":"256Mi"}}
+          env:
+            - name: ETCDCTL_ENDPOINTS
+              value: http://jangada.default.svc.cluster.local:2379
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}

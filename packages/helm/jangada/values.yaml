@@ -1,9 +1,11 @@
-# 1, 3, 5 or 7. It cannot change after the installation.
+# 1, 3, 5 or 7. Change it with "helm upgrade", never with "kubectl scale".
 members: 3
+# How long all pods must have been ready before the chart restarts or removes a member.
+minReadySeconds: 10
 
 image:
   repository: jangada
-  # The chart's version if empty.
+  # The chart's version if empty. Quote a tag such as "1.10", which YAML would read as the number 1.1.
   tag: ""
   pullSecrets: []
 
@@ -24,11 +26,42 @@ resources:
     memory: 1536Mi
 
 # Secrets with tls.crt, tls.key and ca.crt; no TLS if empty. Both ends need certificates.
-# The names *.RELEASE-members.NAMESPACE.svc.cluster.local must be in both, and those of the service RELEASE in the one for clients.
+# The names *.RELEASE-members.NAMESPACE.svc.cluster.local must be in both, and RELEASE.NAMESPACE.svc.cluster.local in the one for clients.
+# The chart's jobs show the one for clients as their own certificate.
 tls:
   clientSecret: ""
   # It cannot change between empty and set after the installation.
   peerSecret: ""
+
+auth:
+  # A secret with the username and password of a user with the role root. Once you enable authentication, the chart's jobs need it for
+  # backups, and to add and remove members.
+  rootSecret: ""
+
+backup:
+  # When to save a backup, as in a CronJob: "0 * * * *". No backups if empty.
+  schedule: ""
+  # A PersistentVolumeClaim of yours for the files. It outlives the release.
+  claimName: ""
+  # How many files of this release stay.
+  keep: 24
+
+# Only "helm install" reads these.
+restore:
+  # The PersistentVolumeClaim with the backup. The cluster begins without keys if empty.
+  claimName: ""
+  # The file's name. The newest backup of a release with this name if empty.
+  file: ""
+  # More flags for "jangada snapshot restore", such as --bump-revision=1000000 and --mark-compacted.
+  flags: []
+
+# For the jobs that roll out and back up. A restore gets the resources of a member.
+jobResources:
+  requests:
+    cpu: 100m
+    memory: 256Mi
+  limits:
+    memory: 256Mi
 
 # More flags for each member, such as --auto-compaction-retention=1h.
 flags: []

@@ -8,11 +8,64 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ .Release.Name }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* Takes a list: the context, and a pod's ordinal. */}}
+{{- define "jangada.peerUrl" -}}
+{{- $top := first . }}
+{{- $scheme := empty $top.Values.tls.peerSecret | ternary "http" "https" }}
+{{- $scheme }}://{{ $top.Release.Name }}-{{ last . }}.{{ include "jangada.domain" $top }}:{{ $top.Values.ports.peer }}
+{{- end }}
+
 {{- define "jangada.initialCluster" -}}
-{{- $scheme := empty .Values.tls.peerSecret | ternary "http" "https" }}
 {{- range $i := until (int .Values.members) }}
 {{- if $i }},{{ end }}
-{{- $name := printf "%s-%d" $.Release.Name $i }}
-{{- $name }}={{ $scheme }}://{{ $name }}.{{ include "jangada.domain" $ }}:{{ $.Values.ports.peer }}
+{{- $.Release.Name }}-{{ $i }}={{ include "jangada.peerUrl" (list $ $i) }}
 {{- end }}
+{{- end }}
+
+{{/* The most members that values.schema.json allows. */}}
+{{- define "jangada.membersMax" }}7{{ end }}
+
+{{/* What all pods have in common. */}}
+{{- define "jangada.pod" -}}
+# Their variables, such as JANGADA_PORT, look like flags.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* What all containers have in common. */}}
+{{- define "jangada.container" -}}
+{{- $tag := kindIs "invalid" .Values.image.tag | ternary "" (toString .Values.image.tag) -}}
+image: {{ printf "%s:%s" .Values.image.repository ($tag | default .Chart.AppVersion) | quote }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{/* The claim of a member's volume. */}}
+{{- define "jangada.volume" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.storage.className }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ toJson .Values.storage.size }}
 {{- end }}

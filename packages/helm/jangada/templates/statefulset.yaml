@@ -1,17 +1,11 @@
 {{- $client := empty .Values.tls.clientSecret | ternary "http" "https" }}
 {{- $peer := empty .Values.tls.peerSecret | ternary "http" "https" }}
 {{- $host := printf "$(POD_NAME).%s" (include "jangada.domain" .) }}
-{{- $cluster := include "jangada.initialCluster" . }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- if not (has (printf "--initial-cluster=%s" $cluster) (first .spec.template.spec.containers).args) }}
-{{- fail "members, ports.peer, clusterDomain and TLS between members cannot change: install a new release, and copy the data" }}
-{{- end }}
-{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ quote .Release.Name }}
+  namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "jangada.labels" . | nindent 4 }}
 spec:
@@ -19,9 +13,10 @@ spec:
   replicas: {{ .Values.members }}
   # No member is ready before a majority runs.
   podManagementPolicy: Parallel
+  # With Parallel, a RollingUpdate deletes a pod even while another one is down. The rollout job restarts the pods instead.
   updateStrategy:
-    type: RollingUpdate
-  minReadySeconds: 10
+    type: OnDelete
+  minReadySeconds: {{ dig "minReadySeconds" 10 .Values.AsMap }}
   selector:
     matchLabels:
       {{- include "jangada.labels" . | nindent 6 }}
@@ -31,16 +26,7 @@ spec:
         {{- include "jangada.labels" . | nindent 8 }}
     spec:
       automountServiceAccountToken: false
-      # Their variables, such as JANGADA_PORT, look like flags.
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "jangada.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -50,20 +36,10 @@ spec:
                 labelSelector:
                   matchLabels:
                     {{- include "jangada.labels" . | nindent 20 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{ toJson . }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{ toJson . }}
-      {{- end }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{ toJson . }}
-      {{- end }}
       containers:
         - name: jangada
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          {{- include "jangada.container" . | nindent 10 }}
           command: [/usr/local/bin/etcd]
-          # A member with an empty volume needs no other flags: the others notice the loss, and send it the data.
           args:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/etcd/data
@@ -72,7 +48,6 @@ spec:
             - --listen-peer-urls={{ $peer }}://0.0.0.0:{{ .Values.ports.peer }}
             - --initial-advertise-peer-urls={{ $peer }}://{{ $host }}:{{ .Values.ports.peer }}
             - --listen-metrics-urls=http://0.0.0.0:{{ .Values.ports.metrics }}
-            - --initial-cluster={{ $cluster }}
             - --initial-cluster-token={{ .Release.Namespace }}.{{ .Release.Name }}
             {{- if .Values.tls.clientSecret }}
             - --cert-file=/etc/jangada/client/tls.crt
@@ -90,6 +65,10 @@ spec:
             {{- range .Values.flags }}
             - {{ quote . }}
             {{- end }}
+          # The members are not in this template, so a change of their number restarts no pod.
+          envFrom:
+            - configMapRef:
+                name: {{ .Release.Name }}-members
           env:
             - name: POD_NAME
               valueFrom:
@@ -125,11 +104,6 @@ spec:
             timeoutSeconds: 5
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - name: data
               mountPath: /var/lib/etcd
@@ -148,17 +122,11 @@ spec:
         {{- if $secret }}
         - name: {{ $side }}
           secret:
-            secretName: {{ $secret }}
+            secretName: {{ quote $secret }}
         {{- end }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+        {{- include "jangada.volume" . | nindent 8 }}

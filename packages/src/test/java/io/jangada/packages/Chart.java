@@ -3,8 +3,14 @@ package io.jangada.packages;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,7 +24,7 @@ final class Chart {
     static String[] command(String... settings) {
         List<String> command = new ArrayList<>(
                 List.of("helm", "template", "jangada", Built.file(".tgz").toString(),
-                        "--namespace=default"));
+                        "--namespace=default", "--no-hooks"));
         for (String setting : settings) {
             command.add("--set=" + setting);
         }
@@ -37,6 +43,13 @@ final class Chart {
             objects.add(switch (json.get("apiVersion").getAsString() + " "
                     + json.get("kind").getAsString()) {
                 case "v1 Service" -> V1Service.fromJson(json.toString());
+                case "v1 ConfigMap" -> V1ConfigMap.fromJson(json.toString());
+                case "v1 ServiceAccount" -> V1ServiceAccount.fromJson(json.toString());
+                case "rbac.authorization.k8s.io/v1 Role" -> V1Role.fromJson(json.toString());
+                case "rbac.authorization.k8s.io/v1 RoleBinding" ->
+                    V1RoleBinding.fromJson(json.toString());
+                case "batch/v1 Job" -> V1Job.fromJson(json.toString());
+                case "batch/v1 CronJob" -> V1CronJob.fromJson(json.toString());
                 case "apps/v1 StatefulSet" -> V1StatefulSet.fromJson(json.toString());
                 case "policy/v1 PodDisruptionBudget" ->
                     V1PodDisruptionBudget.fromJson(json.toString());

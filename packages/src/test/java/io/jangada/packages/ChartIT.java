@@ -9,15 +9,19 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Helm chart and the manifests, without a Kubernetes. Needs {@code helm}. */
 @Tag("thorough")
@@ -27,8 +31,8 @@ class ChartIT {
     void theManifestsAreTheChartWithItsDefaults() throws Exception {
         Programs.run("helm", "lint", "--strict", Built.file(".tgz").toString());
         String manifests = Files.readString(Path.of("kubernetes/jangada.yaml"));
-        assertThat(manifests).contains("image: jangada:" + Built.VERSION + "\n");
-        assertThat(Chart.objects(manifests)).hasSize(4).isEqualTo(Chart.objects(Chart.yaml()));
+        assertThat(manifests).contains("image: \"jangada:" + Built.VERSION + "\"\n");
+        assertThat(Chart.objects(manifests)).hasSize(9).isEqualTo(Chart.objects(Chart.yaml()));
     }
 
     @Test
@@ -42,14 +46,15 @@ class ChartIT {
         String yaml = Chart.yaml("members=5", "tls.clientSecret=c", "tls.peerSecret=p",
                 "storage.className=fast",
                 "flags={--auto-compaction-retention=1h}", "nodeSelector.disk=ssd",
-                "tolerations[0].key=etcd",
+                "tolerations[0].key=etcd", "auth.rootSecret=root", "backup.schedule=@daily",
+                "backup.claimName=b",
                 "image.pullSecrets[0].name=login");
         var pod = requireNonNull(requireNonNull(Chart.first(V1StatefulSet.class, yaml).getSpec())
                 .getTemplate().getSpec());
         FlagValues flags = FlagValues
                 .of(FlagArguments.parse(requireNonNull(pod.getContainers().getFirst().getArgs())
                         .stream().map(argument -> argument.replace("$(POD_NAME)", "jangada-4"))
-                        .toList()), Map.of());
+                        .toList()), requireNonNull(Chart.first(V1ConfigMap.class, yaml).getData()));
         ServerConfig config = ServerFlags.config(flags);
         config.checkFirstStart();
         assertThat(config.initialCluster()).hasSize(5);
@@ -62,22 +67,50 @@ class ChartIT {
         assertThat(Programs.run(1, Chart.command("members=4"))).contains("members");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TLS: {clientSecret: mine}            | TLS
+            tls: {clientsecret: mine}            | clientsecret
+            tls: {peerSecret: true}              | peerSecret
+            tls: {peerSecret: "a b"}             | peerSecret
+            image: {tag: 1.10}                   | tag
+            image: {tag: 1.0}                    | image.tag was read as the number 1
+            image: {pullSecrets: [login]}        | pullSecrets
+            storage: {size: 8GB}                 | 8GB
+            resources: {limit: {memory: 1Gi}}    | limit
+            ports: {peers: 3000}                 | peers
+            ports: {peer: 2379}                  | ports must differ
+            backup: {keep: 0}                    | keep
+            backup: {schedule: "@daily"}         | needs backup.claimName
+            restore: {file: x.db}                | need restore.claimName
+            restore: {claimName: missing}        | no such claim
+            """)
+    void aWrongValueIsRefusedByName(String values, String named, @TempDir Path folder)
+            throws Exception {
+        Path file = Files.writeString(folder.resolve("values.yaml"), values);
+        assertThat(Programs.run(1, "helm", "template", Built.file(".tgz").toString(),
+                "--values=" + file)).contains(named);
+    }
+
     @Test
-    void thePodsSurviveARollingRestartAndALostVolume(@TempDir Path folder) throws Exception {
-        try (Pods pods = new Pods(folder)) {
-            pods.startAll();
-            pods.member(0).put(pods.url(0, "client"));
-            for (int pod = Pods.COUNT - 1; pod >= 0; pod--) {
-                pods.member(pod).stop();
-                pods.start(pod, pod == 0 ? "new-volume" : "volume");
-                pods.awaitReady(pod);
-            }
-            pods.member(0).hasTheKey(pods.url(0, "client"));
-            while (!pods.member(0).log().contains("member has caught up and votes again")) {
-                pods.member(0).put(pods.url(0, "client"));
-            }
-            pods.member(1).stop();
-            pods.member(0).put(pods.url(0, "client"));
-        }
+    void namesAndTagsThatLookLikeNumbersStayText() throws Exception {
+        String yaml = Programs.run("helm", "template", "no", Built.file(".tgz").toString(),
+                "--namespace=007",
+                "--set-string=image.tag=1.10,storage.className=007,tls.clientSecret=007,tls.peerSecret=007",
+                "--set-string=auth.rootSecret=007,backup.claimName=007,backup.schedule=@daily");
+        assertThat(yaml).contains("\"jangada:1.10\"", "\"007\"", "\"no\"")
+                .doesNotContainPattern("[ \\[](007|no)[\\n,}\\]]");
+        assertThat(Chart.yaml("image.tag=20261227")).contains("\"jangada:20261227\"");
+    }
+
+    @Test
+    void theJobsOfTheLongestReleaseHaveNamesThatKubernetesAllows() throws Exception {
+        String yaml = Programs.run("helm", "template", "x".repeat(52),
+                Built.file(".tgz").toString(),
+                "--set=backup.claimName=b,backup.schedule=@daily");
+        assertThat(requireNonNull(Chart.first(V1Job.class, yaml).getMetadata()).getName())
+                .hasSizeLessThanOrEqualTo(63);
+        assertThat(requireNonNull(Chart.first(V1CronJob.class, yaml).getMetadata()).getName())
+                .hasSizeLessThanOrEqualTo(52);
     }
 }

@@ -1,0 +1,75 @@
+{{/* Takes a list: the context, and the job's task. The services and the disruption budget must not take a job's pod for a member. */}}
+{{- define "jangada.jobLabels" -}}
+app.kubernetes.io/name: jangada-{{ last . }}
+app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+{{- end }}
+
+{{/* The beginning of a job's name. Kubernetes allows 63 characters for a Job, and 52 for a CronJob. */}}
+{{- define "jangada.jobPrefix" -}}
+{{- if le (len .Release.Name) 45 }}{{ .Release.Name }}{{ else }}{{ trunc 37 .Release.Name }}{{ sha256sum .Release.Name | trunc 8 }}{{ end }}
+{{- end }}
+
+{{/* The container of a job that is a client of the cluster. It ends with the list of mounts. */}}
+{{- define "jangada.client" -}}
+{{- $scheme := empty .Values.tls.clientSecret | ternary "http" "https" -}}
+{{ include "jangada.container" . }}
+resources: {{ toJson (.Values.jobResources | default .Values.resources) }}
+env:
+  - name: ETCDCTL_ENDPOINTS
+    value: {{ $scheme }}://{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ .Values.ports.client }}
+  {{- if .Values.tls.clientSecret }}
+  - {name: ETCDCTL_CACERT, value: /etc/jangada/client/ca.crt}
+  - {name: ETCDCTL_CERT, value: /etc/jangada/client/tls.crt}
+  - {name: ETCDCTL_KEY, value: /etc/jangada/client/tls.key}
+  {{- end }}
+  {{- with (.Values.auth).rootSecret }}
+  - name: ETCDCTL_USER
+    valueFrom:
+      secretKeyRef: {name: {{ quote . }}, key: username}
+  - name: ETCDCTL_PASSWORD
+    valueFrom:
+      secretKeyRef: {name: {{ quote . }}, key: password}
+  {{- end }}
+volumeMounts:
+  - {name: tmp, mountPath: /tmp}
+  {{- if .Values.tls.clientSecret }}
+  - {name: client, mountPath: /etc/jangada/client}
+  {{- end }}
+{{- end }}
+
+{{- define "jangada.clientVolumes" -}}
+- {name: tmp, emptyDir: {}}
+{{- with .Values.tls.clientSecret }}
+- name: client
+  secret:
+    secretName: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a list: the context, and "rollout" or "shrink". */}}
+{{- define "jangada.rolloutPod" -}}
+{{- $top := first . -}}
+metadata:
+  labels:
+    {{- include "jangada.jobLabels" . | nindent 4 }}
+spec:
+  restartPolicy: OnFailure
+  serviceAccountName: {{ $top.Release.Name }}-rollout
+  {{- include "jangada.pod" $top | nindent 2 }}
+  containers:
+    - name: {{ last . }}
+      command: [/usr/local/bin/jangada, kubernetes-rollout]
+      args:
+        - --release={{ $top.Release.Name }}
+        - --members={{ $top.Values.members }}
+        - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
+        {{- range until (include "jangada.membersMax" . | int) }}
+        - --peer-url={{ include "jangada.peerUrl" (list $top .) }}
+        {{- end }}
+        {{- if eq (last .) "shrink" }}
+        - --shrink
+        {{- end }}
+      {{- include "jangada.client" $top | nindent 6 }}
+  volumes:
+    {{- include "jangada.clientVolumes" $top | nindent 4 }}
+{{- end }}

@@ -1,0 +1,44 @@
+{{- /*
+Refuses what values.schema.json cannot see. Makes no object.
+
+With --reuse-values, Helm takes the defaults of the installed chart. So all templates must do without the values that an earlier chart
+lacks: minReadySeconds, auth, backup, restore and jobResources.
+*/}}
+{{- if or (gt (len .Release.Name) 52) (contains "." .Release.Name) }}
+{{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot" .Release.Name) }}
+{{- end }}
+{{- /* --set keeps a whole number as it is. In a file, 1.0 and 010 have already become 1 and 8. */}}
+{{- if kindIs "float64" .Values.image.tag }}
+{{- fail (printf "image.tag was read as the number %v: quote it, or use --set-string" .Values.image.tag) }}
+{{- end }}
+{{- if ne (values .Values.ports | toStrings | uniq | len) 3 }}
+{{- fail (printf "the three ports must differ: %s" (toJson .Values.ports)) }}
+{{- end }}
+{{- if and (.Values.backup).schedule (not .Values.backup.claimName) }}
+{{- fail "backup.schedule needs backup.claimName" }}
+{{- end }}
+{{- if and (or (.Values.restore).file (.Values.restore).flags) (not .Values.restore.claimName) }}
+{{- fail "restore.file and restore.flags need restore.claimName" }}
+{{- end }}
+
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $url := include "jangada.peerUrl" (list $ 0) | replace (printf "//%s-0." $.Release.Name) "//$(POD_NAME)." }}
+{{- if not (has (printf "--initial-advertise-peer-urls=%s" $url) (first .spec.template.spec.containers).args) }}
+{{- fail "ports.peer, clusterDomain and TLS between members cannot change: restore a backup into a new release" }}
+{{- end }}
+{{- $config := lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-members" $.Release.Name) }}
+{{- if and .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
+{{- fail (printf "members cannot change from %v to %v before a rollout job has seen the cluster: first upgrade with members=%v and --wait-for-jobs" .spec.replicas $.Values.members .spec.replicas) }}
+{{- end }}
+{{- end }}
+
+{{- if and .Release.IsInstall (.Values.restore).claimName }}
+{{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.claimName) }}
+{{- fail (printf "restore.claimName is %q, but Helm finds no such claim; a restore needs \"helm install\" with access to the cluster" .Values.restore.claimName) }}
+{{- end }}
+{{- range until (include "jangada.membersMax" . | int) }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $.Release.Name .) }}
+{{- fail (printf "a restore needs new volumes, but the claim %s exists: delete it, or give the release another name" .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}

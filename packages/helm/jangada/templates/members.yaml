@@ -1,0 +1,14 @@
+# Only a member with an empty volume uses these variables. Once the cluster exists, the rollout job adds
+# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then join the cluster, and never found another one.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-members
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "jangada.labels" . | nindent 4 }}
+data:
+  ETCD_INITIAL_CLUSTER: {{ include "jangada.initialCluster" . | quote }}
+  {{- if (.Values.restore).claimName }}
+  ETCD_INITIAL_CLUSTER_STATE: existing
+  {{- end }}

@@ -1,0 +1,48 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a task again and again on a thread of its own, until it fails. */
+final class Repeated implements AutoCloseable {
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final FutureTask<Boolean> runs;
+
+    /** One run. */
+    interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    Repeated(Duration pause, Task task) {
+        runs = new FutureTask<>(() -> {
+            do {
+                task.run();
+            } while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS));
+            return true;
+        });
+        Thread.ofPlatform().daemon().start(runs);
+    }
+
+    /** Throws if the task has failed. */
+    void check() {
+        if (runs.isDone()) {
+            close();
+        }
+    }
+
+    /** Waits for the end of the current run, and throws if the task has failed. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            runs.get();
+        } catch (ExecutionException | InterruptedException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+}
