@@ -25,6 +25,7 @@ module io.jangada.network {
     exports io.jangada.network.tcp;
     exports io.jangada.network.tls;
 
-    // No API. The server needs it, and has no module name to which it could be limited.
+    // No API. The server needs them, and has no module name to which they could be limited.
+    exports io.jangada.network.files.internal;
     exports io.jangada.network.internal;
 }

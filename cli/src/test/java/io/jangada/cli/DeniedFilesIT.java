@@ -4,6 +4,10 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.server.EtcdServer;
+import io.jangada.server.config.FlagArguments;
+import io.jangada.server.config.FlagValues;
+import io.jangada.server.config.ServerFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,6 +68,20 @@ class DeniedFilesIT {
         String line = refusal("install -m 0 /dev/null \"it's\"", "server --config-file=\"it's\"");
 
         assertThat(shell(remedy(line) + "; stat -c %a it*").output()).isEqualTo("600\n");
+    }
+
+    @Test
+    void oneCommandReturnsAllDataToTheMember() throws Exception {
+        EtcdServer.start(ServerFlags.config(FlagValues.of(FlagArguments.parse(List.of(
+                SERVER.replace("server ", "").replace("dir=", "dir=" + folder + "/").split(" "))),
+                Map.of()))).close();
+        for (String files : List.of("data", "data/member/db/MANIFEST*", "log/*")) {
+            String line = refusal("chown -R 4711 " + files + "; chmod go= " + files, SERVER);
+
+            assertThat(line).contains("belongs to user 4711")
+                    .endsWith("chown -R 0 @/" + Path.of(files).getName(0));
+            assertThat(shell(remedy(line) + "; find . -user 4711").output()).isEmpty();
+        }
     }
 
     /** The last line of {@code command}, which must fail. An at sign stands for the folder. */

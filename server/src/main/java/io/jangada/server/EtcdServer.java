@@ -236,7 +236,7 @@ public final class EtcdServer implements AutoCloseable {
         } catch (StartException refused) {
             server.giveUp(refused);
         } catch (ConfigException | IOException | RuntimeException | LinkageError failed) {
-            server.giveUp(StartException.because(failed));
+            server.giveUp(StartException.because(failed, config));
         }
         return server;
     }

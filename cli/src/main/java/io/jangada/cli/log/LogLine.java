@@ -3,7 +3,10 @@ package io.jangada.cli.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.jangada.server.error.internal.FileErrors;
 import io.jangada.server.internal.ScriptMessages;
+import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -48,7 +51,7 @@ record LogLine(String level, String time, String caller, String message,
         }
         IThrowableProxy thrown = event.getThrowableProxy();
         if (thrown != null) {
-            fields.putIfAbsent("error", thrown.getClassName() + ": " + thrown.getMessage());
+            fields.putIfAbsent("error", error(thrown));
         }
         return new LogLine(level(event),
                 TIME.format(Instant.ofEpochMilli(event.getTimeStamp())),
@@ -60,6 +63,14 @@ record LogLine(String level, String time, String caller, String message,
         return markers != null && markers.contains(ScriptMessages.FATAL)
                 ? "fatal"
                 : event.getLevel().toString().toLowerCase(Locale.ROOT);
+    }
+
+    /* The message of a denial is only the file's name. */
+    private static String error(IThrowableProxy thrown) {
+        return thrown instanceof ThrowableProxy proxy
+                && proxy.getThrowable() instanceof AccessDeniedException denied
+                        ? FileErrors.message(denied)
+                        : thrown.getClassName() + ": " + thrown.getMessage();
     }
 
     private static String message(ILoggingEvent event, Map<String, Object> fields) {

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,6 +75,18 @@ class LoggingTest {
         assertThat(Files.readAllLines(console).stream().map(line -> line.split("\t", 2)[1]))
                 .containsExactly("info\tlog/LoggingTest\tdone\t{\"index\": 7, \"by\": \"m\"}",
                         "info\tlog/LoggingTest\tdone");
+    }
+
+    @Test
+    void aDeniedFileIsLoggedWithItsOwner() throws Exception {
+        Path log = folder.resolve("log");
+        Logging.configure("warn", "json", List.of(log.toString()));
+
+        LoggerFactory.getLogger(LoggingTest.class).warn("not written",
+                new AccessDeniedException(folder + "/file"));
+
+        assertThat(Files.readString(log)).doesNotContain("Exception")
+                .contains("belongs to user " + Files.getOwner(folder).getName(), "SELinux");
     }
 
     @Test
