@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -16,6 +18,10 @@ class RowsOfClientsIT {
     @Row("request stats")
     void slowRequest(Scene scene) throws Exception {
         scene.assertDiagnosed(scene.cluster(1, "--warning-unary-request-duration=1ns").getFirst());
+
+        for (String level : List.of("info", "warn")) { // Before the member is ready, and afterwards.
+            assertThat(scene.hasSeen(level + "\tapply/TimedMachine")).as(level).isTrue();
+        }
     }
 
     @Row("apply request took too long")

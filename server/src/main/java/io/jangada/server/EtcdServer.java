@@ -331,7 +331,8 @@ public final class EtcdServer implements AutoCloseable {
         RaftNode<ApplyResult> node = host.start(
                 GroupSettings.of(config, peerUrls, quarantine.step()),
                 new TimedMachine<>(applier,
-                        loops.clock(), config.warningApplyDuration(), metrics.machine()));
+                        loops.clock(), config.warningApplyDuration(),
+                        new StartingTimes<>(metrics.machine(), ending.ready())));
         room.attach(node);
         LocalMember started = new LocalMember(config, identity.clusterId(), identity.memberId(),
                 store, node, new RequestLoop(loop), loops.clock(),

@@ -23,6 +23,11 @@ public interface MachineTimes<R> {
     /** A snapshot begins to replace the state, or has replaced it. */
     void restoring(boolean begins);
 
+    /** Whether the member has not become ready yet. It loads classes and catches up then, so a slow batch is no reason for a warning. */
+    default boolean isStarting() {
+        return false;
+    }
+
     /** An observer that calls {@code slow} for each slow batch, and ignores everything else. */
     static <R> MachineTimes<R> of(Runnable slow) {
         return new MachineTimes<>() {

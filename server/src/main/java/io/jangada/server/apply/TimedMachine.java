@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Measures how long a state machine takes, and logs batches that are too slow. The machine itself must not depend on time. Threads: as the
@@ -54,10 +55,11 @@ public record TimedMachine<R>(StateMachine<R> machine, Clock clock, Duration exp
         times.applied(batch, results, nanos);
         if (nanos > expected.toNanos()) {
             times.slow();
-            LOGGER.warn("apply request took too long took={}ms expected-duration={}ms"
-                    + " requests={} last-index={}", TimeUnit.NANOSECONDS.toMillis(nanos),
-                    expected.toMillis(),
-                    results.size(), batch.get(results.size() - 1).id().index());
+            LOGGER.atLevel(times.isStarting() ? Level.INFO : Level.WARN)
+                    .log("apply request took too long took={}ms expected-duration={}ms"
+                            + " requests={} last-index={}", TimeUnit.NANOSECONDS.toMillis(nanos),
+                            expected.toMillis(),
+                            results.size(), batch.get(results.size() - 1).id().index());
         }
         return results;
     }
