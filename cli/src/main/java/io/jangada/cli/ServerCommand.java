@@ -145,7 +145,7 @@ final class ServerCommand implements Callable<Integer> {
         disableNameCache();
         flags.notes().forEach(LOGGER::warn);
         if (tracing.isPresent()) {
-            collector = new Collector(tracing.get());
+            collector = new Collector(tracing.get(), flags.text("distributed-tracing-instance-id"));
         }
         if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
             ForcedCluster.begin(config);

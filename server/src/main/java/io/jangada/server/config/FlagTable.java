@@ -116,7 +116,7 @@ public final class FlagTable {
             warning-unary-request-duration | duration | 300ms | used | Logs requests that take longer, and keeps their timelines; not streams.
             # Distributed tracing
             enable-distributed-tracing | bool | false | used | Sends spans of calls to an OpenTelemetry collector; not of streams.
-            distributed-tracing-address | string | localhost:4317 | used | The collector: OTLP over gRPC, without TLS.
+            distributed-tracing-address | string | localhost:4317 | used | The collector: OTLP over gRPC, by default without TLS.
             distributed-tracing-service-name | string | etcd | used | The service in the spans.
             distributed-tracing-instance-id | string | | used | The instance in the spans; the member's name if not given.
             distributed-tracing-sampling-rate | number | 0 | used | Traced calls in a million. A client's traceparent header overrides it.

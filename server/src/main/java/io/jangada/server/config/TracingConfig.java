@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The settings for OpenTelemetry: etcd's flags for distributed tracing, parsed and checked. Immutable.
  *
- * @param collector receives the spans by gRPC, without TLS
+ * @param collector receives the spans by gRPC
  * @param serviceName the member's service in the spans
  * @param instanceId tells the members of a service apart
  * @param samplesPerMillion the share of the calls to trace, of those whose clients have not decided it
