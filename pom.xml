@@ -80,8 +80,8 @@
     <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
 
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The libraries are generated and compiled with gRPC's own protobuf, so that they run with it and with any later one. -->

@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Clock;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -65,6 +66,6 @@ final class InForce {
         history.replaced.values().removeIf(when -> clock.nanos() - when > MOMENT_NANOS);
         Set<ConfState> all = new HashSet<>(history.replaced.keySet());
         all.add(history.last);
-        return all;
+        return Collections.unmodifiableSet(all);
     }
 }

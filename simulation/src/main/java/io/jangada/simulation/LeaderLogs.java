@@ -5,7 +5,6 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +136,7 @@ final class LeaderLogs {
         for (EntryId id : log) {
             Place place = places.get(id);
             if (id.term() < before.term() || (place != null && !place.before().equals(before))) {
-                return new ArrayList<>(List.of(before, id));
+                return List.of(before, id);
             }
             before = id;
         }

@@ -292,7 +292,7 @@ public record ClusterChecks(Survey survey) {
                     .ifPresent(first -> news
                             .add(Finding.ok("certificates", "the first expires at " + first)));
         }
-        return news;
+        return List.copyOf(news);
     }
 
     private List<Finding> unjudged() {

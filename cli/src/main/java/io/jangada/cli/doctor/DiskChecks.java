@@ -59,7 +59,7 @@ record DiskChecks(ServerConfig config) {
             found.add(Finding.problem("directory", "the disk fails: " + failed.getMessage(),
                     "Look for errors in the kernel's log, and for a full or read-only disk."));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** The nearest of {@code path} and its parents that exists. A start would create the rest. */

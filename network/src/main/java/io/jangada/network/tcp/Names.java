@@ -48,6 +48,6 @@ interface Names {
         } catch (UnknownHostException unknown) {
             return List.of();
         }
-        return all;
+        return List.copyOf(all);
     }
 }

@@ -82,7 +82,7 @@ final class PemFiles {
                 // The file has DER certificates or none.
                 certificates.add((X509Certificate) one);
             }
-            return certificates;
+            return List.copyOf(certificates);
         }
         for (PemBlock block : PemBlock.allOf(bytes)) {
             if (block.type().equals(PemBlock.CERTIFICATE)) {

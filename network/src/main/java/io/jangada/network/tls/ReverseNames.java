@@ -59,7 +59,7 @@ final class ReverseNames {
         } catch (IOException unreadable) {
             return List.of();
         }
-        return names;
+        return List.copyOf(names);
     }
 
     /** The DNS name that has the names of {@code address}. */

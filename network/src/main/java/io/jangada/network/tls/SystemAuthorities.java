@@ -123,6 +123,6 @@ final class SystemAuthorities {
         } catch (GeneralSecurityException none) {
             return List.of();
         }
-        return all;
+        return List.copyOf(all);
     }
 }

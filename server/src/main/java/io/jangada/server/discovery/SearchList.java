@@ -59,6 +59,6 @@ record SearchList(List<String> domains, int dots) {
         domains.forEach(domain -> names.add(name + "." + domain));
         boolean isLong = name.chars().filter(one -> one == '.').count() >= dots;
         names.add(isLong ? 0 : names.size(), name);
-        return names;
+        return List.copyOf(names);
     }
 }

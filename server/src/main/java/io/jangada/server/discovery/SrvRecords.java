@@ -137,7 +137,7 @@ public final class SrvRecords {
                     targets.add(target(String.valueOf(all.next()), name));
                 }
             }
-            return targets;
+            return List.copyOf(targets);
         } catch (NameNotFoundException ignored) {
             return List.of();
         } finally {
