@@ -7,6 +7,7 @@ import static io.jangada.console.Pages.PICTURES;
 import static io.jangada.console.Pages.SCRIPT;
 import static io.jangada.console.Pages.hasNoWordsOfJavaScript;
 import static io.jangada.console.Pages.named;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -103,7 +104,7 @@ class ConsolePageTest {
         assertThat(page.locator(".story .title")).containsText(title);
         Object names = page.locator(".track button").evaluateAll(
                 "dots => dots.sort((one, other) => one.dataset.at - other.dataset.at).map(dot => dot.title).join()");
-        return List.of(names.toString().split(",", -1));
+        return List.of(requireNonNull(names).toString().split(",", -1));
     }
 
     @Test

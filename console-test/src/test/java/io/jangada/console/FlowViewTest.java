@@ -2,6 +2,7 @@
 package io.jangada.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -144,7 +145,7 @@ class FlowViewTest {
                           }
                           return steps.join('|');
                         }""");
-        List<String> steps = List.of(told.toString().split("\\|", -1));
+        List<String> steps = List.of(requireNonNull(told).toString().split("\\|", -1));
         assertThat(steps).as("steps with a flow and a sentence")
                 .allMatch(step -> step.matches("[a-z]+ m. [a-z ]+\\. (?!m.:).*"));
         return steps;
@@ -174,7 +175,7 @@ class FlowViewTest {
         Pages.button(page, "Cut off " + cut).click();
         assertThat(answers(page, cut)).hasText("·");
         assertThat(log(page, cut)).hasClass(OLD);
-        String behind = log(page, cut).getAttribute("data-last");
+        String behind = requireNonNull(log(page, cut).getAttribute("data-last"));
         Pages.button(page, "Send a put").click();
         assertThat(log(page, other)).not().hasAttribute("data-last", behind);
         Pages.button(page, "Close").click();
@@ -286,7 +287,7 @@ class FlowViewTest {
 
     /** Waits until all members answer, and have applied the same log. Returns the leader. */
     private static String awaitWhole(Page page) {
-        return (String) page
+        return (String) requireNonNull(page
                 .waitForFunction(
                         """
                                 () => {
@@ -297,6 +298,6 @@ class FlowViewTest {
                                     && logs.find(log => log.querySelector('.chip.main'))?.dataset.member;
                                 }""",
                         null, new Page.WaitForFunctionOptions().setPollingInterval(100))
-                .jsonValue();
+                .jsonValue());
     }
 }

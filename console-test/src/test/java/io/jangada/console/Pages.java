@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
@@ -132,6 +133,6 @@ final class Pages implements BeforeEachCallback, AfterEachCallback {
     /** Checks that the page is no wider than its window. */
     static void fits(Page page) {
         Object overflow = page.evaluate("document.documentElement.scrollWidth - innerWidth");
-        assertThat(((Number) overflow).intValue()).isLessThanOrEqualTo(0);
+        assertThat(((Number) requireNonNull(overflow)).intValue()).isLessThanOrEqualTo(0);
     }
 }
