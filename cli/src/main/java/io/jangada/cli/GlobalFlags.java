@@ -56,6 +56,7 @@ final class GlobalFlags {
 
     /**
      * The command of {@code group} with the name {@code word}, or the only one whose name begins with {@code word}; null if there is none.
+     * A hidden command needs its full name.
      */
     static @Nullable CommandLine subcommand(CommandLine group, String word) {
         CommandLine named = group.getSubcommands().get(word);
@@ -63,6 +64,7 @@ final class GlobalFlags {
             return named;
         }
         List<CommandLine> begun = group.getSubcommands().values().stream().distinct()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .filter(command -> command.getCommandName().startsWith(word)).toList();
         return begun.size() == 1 ? begun.getFirst() : null;
     }
