@@ -39,7 +39,7 @@ final class Checkpoints {
     /** By lease, the longest waiting first. */
     private final Map<Long, List<Renewal>> waiting = new LinkedHashMap<>();
     private int waitingCount;
-    /** The schedule knows all grants and revocations up to this index; 0 while no checkpoint may be stored. */
+    /** The schedule knows all grants and revocations up to this index; 0 between two rounds of checkpoints. */
     private long knownIndex;
     private boolean isProposing;
 
@@ -82,8 +82,8 @@ final class Checkpoints {
         mayBeStored.remove(id);
     }
 
-    /** The term is over: proposes nothing more. */
-    void end() {
+    /** Fails the waiting renewals, and proposes nothing more by itself. */
+    void giveUp() {
         knownIndex = 0;
         failWaiting();
     }
@@ -98,7 +98,9 @@ final class Checkpoints {
             propose(removals, 0, () -> removals.forEach(one -> removed(one.getID())));
         } else if (knownIndex != 0) {
             List<LeaseCheckpoint> due = schedule.due(LEASES_PER_ENTRY);
-            if (!due.isEmpty()) {
+            if (due.isEmpty()) {
+                knownIndex = 0; // Leases that fall due later may be younger than this index.
+            } else {
                 due.forEach(one -> mayBeStored.add(one.getID()));
                 propose(due, knownIndex, () -> due.forEach(one -> schedule.restart(one.getID())));
             }
@@ -120,7 +122,7 @@ final class Checkpoints {
                         applied.run();
                         proposeNext();
                     } else {
-                        failWaiting(); // Checkpoints stay due, so the keeper's next check tries again.
+                        giveUp(); // Checkpoints stay due, so the keeper's next check tries again.
                     }
                 }));
     }

@@ -170,7 +170,7 @@ public final class LeaseKeeper {
         clock.demote();
         schedule.clear();
         if (checkpoints != null) {
-            checkpoints.end();
+            checkpoints.giveUp();
             checkpoints = null;
         }
     }

@@ -131,6 +131,16 @@ class CheckpointsTest {
     }
 
     @Test
+    void youngerLeaseGetsACheckpointThatFallsDueDuringARemoval() {
+        awaitCheckpoint();
+        cluster.apply(grant(LEASE + 1, TTL));
+        cluster.advance(INTERVAL_SECONDS);
+        assertThat(cluster.await(cluster.renew(LEASE))).isEqualTo(TTL);
+        cluster.pass(1);
+        assertThat(cluster.checkpoints()).containsOnlyKeys(LEASE + 1);
+    }
+
+    @Test
     void leaseThatIsRenewedOftenCausesNoEntries() {
         long before = cluster.lastIndex();
         for (int i = 0; i < 3; i++) {
