@@ -77,7 +77,7 @@ final class ClusterRun {
             world.trueOutcomes().applied(number, result);
         }
         if (result instanceof ApplyResult.Done done) {
-            expiries.applied(request, command.id().term(), done.revision());
+            expiries.applied(request, command.id(), done.revision());
             world.unknowns().applied(request);
             world.memory().done(command.id().index(), request);
         } else if (result.equals(new ApplyResult.Rejected(EtcdError.REQUEST_TOO_LARGE))) {

@@ -2,9 +2,11 @@
 package io.jangada.simulation;
 
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseCheckpoint;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,8 +24,10 @@ final class Expiries {
     private final Marks marks;
     private final Clock clock;
     private final Map<Long, Lease> leases = new HashMap<>();
+    /** By lease, the time at which the cluster stored its checkpoint. */
+    private final Map<Long, Long> checkpointNanos = new HashMap<>();
 
-    private record Lease(long ttlSeconds, long sinceNanos) {}
+    private record Lease(long ttlSeconds, long sinceNanos, long grantIndex) {}
 
     Expiries(HistoryBuilder history, Marks marks, Clock clock) {
         this.history = history;
@@ -32,13 +36,17 @@ final class Expiries {
     }
 
     /**
-     * The cluster applied {@code request} for the first time. {@code term} is the term of the
-     * entry, {@code revision} the store's revision after it.
+     * The cluster applied {@code request} for the first time. {@code revision} is the store's
+     * revision after its {@code entry}.
      */
-    void applied(InternalRaftRequest request, long term, long revision) {
+    void applied(InternalRaftRequest request, EntryId entry, long revision) {
+        long term = entry.term();
         if (request.hasLeaseGrant()) {
             leases.put(request.getLeaseGrant().getID(),
-                    new Lease(request.getLeaseGrant().getTTL(), clock.nanos()));
+                    new Lease(request.getLeaseGrant().getTTL(), clock.nanos(), entry.index()));
+        } else if (request.hasLeaseCheckpoint()) {
+            request.getLeaseCheckpoint().getCheckpointsList()
+                    .forEach(one -> checkpointed(one, request.getGrantIndexMax()));
         } else if (request.hasLeaseRevoke() && request.getHeader().getTerm() != 0) {
             long decided = request.getHeader().getTerm();
             if (decided != term) {
@@ -50,10 +58,25 @@ final class Expiries {
         }
     }
 
+    private void checkpointed(LeaseCheckpoint checkpoint, long grantIndexMax) {
+        Lease lease = leases.get(checkpoint.getID());
+        long seconds = checkpoint.getRemainingTTL();
+        if (lease != null && lease.grantIndex <= grantIndexMax && seconds > 0
+                && seconds < lease.ttlSeconds) {
+            checkpointNanos.put(checkpoint.getID(), clock.nanos());
+        } else {
+            checkpointNanos.remove(checkpoint.getID());
+        }
+    }
+
     /** A client received the answer to its keep-alive. */
     void keptAlive(long id, long ttlSeconds, long askedNanos) {
-        leases.computeIfPresent(id,
-                (ignored, lease) -> new Lease(ttlSeconds, Math.max(lease.sinceNanos, askedNanos)));
+        if (checkpointNanos.getOrDefault(id, Long.MAX_VALUE) < askedNanos) {
+            throw new Violation("a renewal removes the checkpoint",
+                    "lease " + id + " was renewed, and still has an older checkpoint");
+        }
+        leases.computeIfPresent(id, (ignored, lease) -> new Lease(ttlSeconds,
+                Math.max(lease.sinceNanos, askedNanos), lease.grantIndex));
     }
 
     private void expired(long id, long revision) {

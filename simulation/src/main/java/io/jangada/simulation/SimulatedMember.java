@@ -121,7 +121,8 @@ final class SimulatedMember {
             watchLoop = loops.loop("watch-" + id, this::failed);
             service = loops.loop("service-" + id, this::failed);
             watches = WatchHub.attach(store, watchLoop, WatchLimits.DEFAULT);
-            leases = new LeaseKeeper(serverLoop, loops.clock());
+            leases = new LeaseKeeper(serverLoop, loops.clock(),
+                    checkpointInterval(parts.scenario().seed(), id));
             Applier applier = new Applier(store, listed(seat.members()), new Effects(),
                     new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
@@ -334,6 +335,13 @@ final class SimulatedMember {
 
     EventLoop watchLoop() {
         return watchLoop;
+    }
+
+    /** In one seed of three, most members store checkpoints of leases. */
+    private static Duration checkpointInterval(long seed, long member) {
+        boolean isOn = Chance.of(seed, "checkpoints").once(3)
+                && !Chance.of(seed, "checkpoints of member " + member).once(4);
+        return isOn ? Duration.ofSeconds(1) : Duration.ZERO;
     }
 
     LeaseKeeper leases() {
