@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.jangada.network.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,7 +33,7 @@ final class ApiServer {
     private final SSLSocketFactory sockets;
 
     /** {@code account} is the directory with the files {@code token} and {@code ca.crt}. */
-    ApiServer(HostPort address, Path account) throws IOException {
+    ApiServer(String address, Path account) throws IOException {
         this.url = "https://" + address;
         this.account = account;
         this.sockets = trusting(account.resolve("ca.crt"));

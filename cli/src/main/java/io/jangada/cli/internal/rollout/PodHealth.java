@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.rollout;
 
 import io.jangada.cli.print.StandardError;
-import io.jangada.network.HostPort;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -48,7 +48,8 @@ final class PodHealth {
                 .item("name", "metrics")
                 .number("containerPort");
         URI readyz = URI
-                .create("http://" + new HostPort(pod.text("status", "podIP"), port) + "/readyz");
+                .create("http://" + NetUtil.toSocketAddressString(pod.text("status", "podIP"), port)
+                        + "/readyz");
         try {
             var call = (HttpURLConnection) readyz.toURL().openConnection(Proxy.NO_PROXY);
             call.setConnectTimeout(PROBE_MILLIS);

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Takes the steps that {@link Rules} chooses, and logs them. After a step that failed, it looks at the release again. For one thread. */
+/** Takes the steps that {@link RolloutRules} chooses, and logs them. After a step that failed, it looks at the release again. For one thread. */
 final class Rollout {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 10_000;

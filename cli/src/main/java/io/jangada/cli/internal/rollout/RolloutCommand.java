@@ -3,7 +3,7 @@ package io.jangada.cli.internal.rollout;
 
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.print.CommandFailure;
-import io.jangada.network.HostPort;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,13 +46,13 @@ public final class RolloutCommand implements Callable<Integer> {
                     .badArguments("--members is " + wanted + ", but must be 1 to " + peerUrls.size()
                             + ", the number of peer URLs");
         }
-        var address = new HostPort(variable("KUBERNETES_SERVICE_HOST"),
+        String address = NetUtil.toSocketAddressString(variable("KUBERNETES_SERVICE_HOST"),
                 Integer.parseInt(variable("KUBERNETES_SERVICE_PORT")));
         var objects = new ReleaseObjects(new ApiServer(address, account),
                 Files.readString(account.resolve("namespace")).strip(), release);
         var members = new Members(client, peerUrls);
         new Rollout(objects, members).run(seen -> {
-            var rules = new Rules(seen, wanted, members::ids);
+            var rules = new RolloutRules(seen, wanted, members::ids);
             return shrinks ? rules.shrink() : rules.rollOut();
         });
         return 0;

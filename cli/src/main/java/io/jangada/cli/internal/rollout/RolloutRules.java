@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param members gives the IDs of the cluster's members, by ordinal. That needs a quorum, and perhaps a user. So the rules ask only if a
  *     member may be missing or surplus
  */
-record Rules(Release release, int wanted, Supplier<Map<Integer, Long>> members) {
+record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> members) {
 
     /** The next step before Helm lowers the number of pods. Kubernetes then deletes only pods that are no members any more. */
     Step shrink() {

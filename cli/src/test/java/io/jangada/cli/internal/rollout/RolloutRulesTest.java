@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** In the tables, a release is the health of its pods, in order. A star marks an outdated pod, and a dash a pod that does not exist. */
-class RulesTest {
+class RolloutRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             AVAILABLE   AVAILABLE   AVAILABLE  | done
@@ -56,14 +56,16 @@ class RulesTest {
             AVAILABLE STOPPED   STOPPED   | 1 | done
             """)
     void surplusMembersLeaveWhileTheOthersAreAvailable(String pods, int memberCount, String step) {
-        assertThat(text(new Rules(retired(release(pods), false), 1, members(memberCount)).shrink()))
+        assertThat(text(
+                new RolloutRules(retired(release(pods), false), 1, members(memberCount)).shrink()))
                 .isEqualTo(step);
     }
 
     @Test
     void aClaimIsMarkedBeforeItsMemberIsRemoved() {
         assertThat(
-                text(new Rules(release("AVAILABLE AVAILABLE AVAILABLE"), 1, members(3)).shrink()))
+                text(new RolloutRules(release("AVAILABLE AVAILABLE AVAILABLE"), 1, members(3))
+                        .shrink()))
                 .isEqualTo("retire 2");
     }
 
@@ -73,7 +75,7 @@ class RulesTest {
         assertThat(Stream
                 .of(retired(fresh, false), retired(fresh, true),
                         retired(release("AVAILABLE AVAILABLE -"), true), fresh)
-                .map(release -> text(new Rules(release, 3, members(2)).rollOut())))
+                .map(release -> text(new RolloutRules(release, 3, members(2)).rollOut())))
                 .containsExactly("delete claim 2", "delete 2", "wait", "add 2");
     }
 
@@ -90,12 +92,12 @@ class RulesTest {
     void membersWithoutPodsAreRemovedBeforeAnyRestart() {
         Release five = retired(release("AVAILABLE* AVAILABLE* AVAILABLE* - -"), false);
         var scaled = new Release(3, five.pods(), five.claims(), true, false);
-        assertThat(text(new Rules(scaled, 3, members(5)).rollOut())).isEqualTo("remove 4");
+        assertThat(text(new RolloutRules(scaled, 3, members(5)).rollOut())).isEqualTo("remove 4");
     }
 
     @Test
     void restartsAndRollbacksNeedNoUser() {
-        var rules = new Rules(release("AVAILABLE* AVAILABLE* AVAILABLE*"), 3, () -> {
+        var rules = new RolloutRules(release("AVAILABLE* AVAILABLE* AVAILABLE*"), 3, () -> {
             throw new AssertionError("asked for the members");
         });
         assertThat(text(rules.rollOut())).isEqualTo("evict 2");
@@ -107,7 +109,7 @@ class RulesTest {
         Release three = release("AVAILABLE* AVAILABLE* AVAILABLE*");
         assertThat(rollOut(new Release(3, three.pods(), three.claims(), true, true)))
                 .isEqualTo("wait");
-        assertThat(text(new Rules(three, 1, members(3)).rollOut())).isEqualTo("wait");
+        assertThat(text(new RolloutRules(three, 1, members(3)).rollOut())).isEqualTo("wait");
     }
 
     @ParameterizedTest
@@ -119,7 +121,8 @@ class RulesTest {
     }
 
     private static String rollOut(Release release) {
-        return text(new Rules(release, release.replicas(), members(release.replicas())).rollOut());
+        return text(new RolloutRules(release, release.replicas(), members(release.replicas()))
+                .rollOut());
     }
 
     private static Release release(String text) {
