@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * Finds out the ID of a member that was added to an existing cluster. It asks the members in {@code --initial-cluster}, on their peer
@@ -51,7 +53,12 @@ final class Joining {
     }
 
     /** What the member at {@code from} says of its cluster. */
-    private record Answer(HostPort from, Roster roster, Origin origin) {}
+    private record Answer(HostPort from, Roster roster, Origin origin) {
+        boolean hasClusterOf(Answer other) {
+            return roster.clusterId() == other.roster.clusterId()
+                    && origin.union(other.origin).isPresent();
+        }
+    }
 
     Joining(ServerConfig config, TcpInquiry inquiry, long group, Patience patience) {
         this.config = config;
@@ -75,21 +82,46 @@ final class Joining {
         while (true) {
             StringBuilder failures = new StringBuilder();
             Map<HostPort, DataDirectory.Identity> found = new LinkedHashMap<>();
-            for (Answer answer : askAll(failures)) {
+            List<Answer> answers = askAll(failures);
+            for (Answer answer : answers) {
                 identity(answer.roster()).ifPresentOrElse(
                         identity -> found.put(answer.from(), identity.with(answer.origin())),
                         () -> failures.append(' ').append(answer.from())
                                 .append(" knows no member at ")
                                 .append(config.initialAdvertisePeerUrls()).append(';'));
             }
+            boolean isLastRound = System.nanoTime() - end > 0;
+            List<HostPort> outvoted = answers.stream()
+                    .filter(answer -> found.containsKey(answer.from())
+                            && !isConfirmed(answer, answers, found, isLastRound))
+                    .map(Answer::from).toList();
+            for (HostPort from : outvoted) {
+                found.remove(from);
+                failures.append(' ').append(from)
+                        .append(" knows a member there, but the others disagree;");
+            }
             if (!found.isEmpty()) {
                 return ofMostMembers(found);
             }
-            if (System.nanoTime() - end > 0) {
+            if (isLastRound) {
                 throw new StartException("cannot join:" + failures);
             }
             pause();
         }
+    }
+
+    /* A member that lags, or replays its log, may still list a removed member at this address. A directory with that ID could never join.
+     * So most answers from the same cluster must name the ID. In the end half of them suffice, if the rest have not heard of any. */
+    private static boolean isConfirmed(Answer answer, List<Answer> answers,
+            Map<HostPort, DataDirectory.Identity> found, boolean isLastRound) {
+        List<HostPort> cluster = answers.stream().filter(answer::hasClusterOf).map(Answer::from)
+                .toList();
+        List<Long> named = cluster.stream().flatMap(from -> Stream.ofNullable(found.get(from)))
+                .map(DataDirectory.Identity::memberId).toList();
+        int count = Collections.frequency(named,
+                Objects.requireNonNull(found.get(answer.from())).memberId());
+        return count * 2 > cluster.size()
+                || (isLastRound && count * 2 == cluster.size() && count == named.size());
     }
 
     /**

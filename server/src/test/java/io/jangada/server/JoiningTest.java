@@ -217,6 +217,38 @@ class JoiningTest {
         assertThat(folder.resolve("two/member/identity")).doesNotExist();
     }
 
+    /**
+     * A member was removed, and a new one starts at its address before it is added. One peer is behind, and still lists the removed member.
+     * Three clusters of one with the same ID stand for the peers.
+     */
+    @Test
+    void memberTakesNoIdThatMostPeersDoNotList() throws Exception {
+        List<String> urls = List.of(freeUrl(), freeUrl(), freeUrl());
+        String own = freeUrl();
+        List<OneMember> peers = new ArrayList<>();
+        try {
+            for (String url : urls) {
+                peers.add(OneMember.start(config("m" + peers.size(), url)
+                        .initialAdvertisePeerUrls(urls.getFirst()).build()));
+            }
+            long listed = ClusterGrpc.newBlockingStub(peers.getFirst().channel())
+                    .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(own).build()).getMember()
+                    .getID();
+            String two = "new=" + own + ",m0=" + urls.get(0) + ",m1=" + urls.get(1);
+
+            assertThatThrownBy(() -> begin(joining(config("new", own), two + ",m2=" + urls.get(2))))
+                    .isInstanceOf(StartException.class).hasMessageContaining("the others disagree");
+
+            // One peer that has not heard of a new member does not keep it out.
+            begin(joining(config("new", own), two));
+            assertThat(DataDirectory.read(folder.resolve("new")).memberId()).isEqualTo(listed);
+        } finally {
+            for (OneMember peer : peers) {
+                peer.close();
+            }
+        }
+    }
+
     @Test
     void joiningWithoutAnotherMemberToAskIsRefused() {
         assertThatThrownBy(() -> {
