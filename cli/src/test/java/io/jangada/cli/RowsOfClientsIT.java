@@ -18,15 +18,15 @@ class RowsOfClientsIT {
     @Row("request stats")
     void slowRequest(Scene scene) throws Exception {
         scene.assertDiagnosed(scene.cluster(1, "--warning-unary-request-duration=1ns").getFirst());
-
-        for (String level : List.of("info", "warn")) { // Before the member is ready, and afterwards.
-            assertThat(scene.hasSeen(level + "\tapply/TimedMachine")).as(level).isTrue();
-        }
     }
 
     @Row("apply request took too long")
     void slowBatch(Scene scene) throws Exception {
         scene.assertDiagnosed(scene.cluster(1, "--warning-apply-duration=1ns").getFirst());
+
+        for (String level : List.of("info", "warn")) { // Before the member is ready, and afterwards.
+            assertThat(scene.hasSeen(level + "\tapply/TimedMachine")).as(level).isTrue();
+        }
     }
 
     @Row("rejected connection on client endpoint")
