@@ -29,25 +29,25 @@
 
   <!-- Below the inner modules come the outer ones; an arrow in the other direction does not compile. -->
   <modules>
-    <module>bom</module>
-    <module>raft</module>
-    <module>conformance</module>
-    <module>wal</module>
-    <module>network</module>
-    <module>raftnode</module>
-    <module>testkit-raft</module>
-    <module>checker</module>
-    <module>mvcc</module>
-    <module>mvcc-rocksdb</module>
-    <module>bbolt</module>
-    <module>etcd-api</module>
-    <module>server</module>
-    <module>testkit</module>
-    <module>simulation</module>
-    <module>cli</module>
-    <module>proof</module>
-    <module>benchmarks</module>
-    <module>archtest</module>
+    <module>library/bom</module>
+    <module>library/raft</module>
+    <module>verification/conformance</module>
+    <module>library/wal</module>
+    <module>library/network</module>
+    <module>library/raftnode</module>
+    <module>library/testkit-raft</module>
+    <module>verification/checker</module>
+    <module>etcd/mvcc</module>
+    <module>etcd/mvcc-rocksdb</module>
+    <module>etcd/bbolt</module>
+    <module>etcd/etcd-api</module>
+    <module>etcd/server</module>
+    <module>etcd/testkit</module>
+    <module>verification/simulation</module>
+    <module>etcd/cli</module>
+    <module>verification/proof</module>
+    <module>verification/benchmarks</module>
+    <module>verification/archtest</module>
   </modules>
 
   <properties>
@@ -671,7 +671,7 @@
       <id>thorough</id>
       <modules>
         <!-- Its browser driver has 200 MB. -->
-        <module>console-test</module>
+        <module>verification/console-test</module>
         <module>integrations</module>
         <module>packages</module>
       </modules>

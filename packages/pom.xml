@@ -12,7 +12,7 @@
   <description>The program as an archive with a runtime, a Debian package, OCI images and a Helm chart</description>
   <properties>
     <release.skip>true</release.skip>
-    <cli.target>${root.dir}/cli/${target.dir}</cli.target>
+    <cli.target>${root.dir}/etcd/cli/${target.dir}</cli.target>
     <!-- Of this machine, as Debian names it. -->
     <architecture>${os.arch}</architecture>
     <package.name>jangada-${project.version}</package.name>

@@ -48,7 +48,7 @@ final class Contents {
         assertThat((jars + notice).lines().flatMap(line -> licences(line).stream()).distinct())
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(home.resolve("licenses/" + name + ".txt"))
-                        .as("add the text, or this name for a licence, to cli/pom.xml")
+                        .as("add the text, or this name for a licence, to etcd/cli/pom.xml")
                         .isNotEmptyFile());
         List<String> unlisted = new ArrayList<>(foreignJars(home));
         for (String line : jars.lines().toList()) {

@@ -1,8 +1,0 @@
-/**
- * Histories as lines of JSON; checker/README.md describes the format. Nothing outside of this room knows the
- * JSON library.
- */
-@NullMarked
-package io.jangada.checker.json;
-
-import org.jspecify.annotations.NullMarked;

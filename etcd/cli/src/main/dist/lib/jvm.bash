@@ -1,0 +1,73 @@
+# The options with which the JVM runs our programs. A script reads this file after it has set home to the folder of the distribution.
+# It then adds to options, and calls run.
+# shellcheck disable=SC2034,SC2154 # That script sets home, and uses the lists of options.
+
+# shellcheck source=etcd/cli/src/main/dist/lib/find-java.bash
+. "${BASH_SOURCE[0]%/*}/find-java.bash"
+# shellcheck source=etcd/cli/src/main/dist/lib/user-options.bash
+. "${BASH_SOURCE[0]%/*}/user-options.bash"
+# shellcheck source=etcd/cli/src/main/dist/lib/memory.bash
+. "${BASH_SOURCE[0]%/*}/memory.bash"
+# shellcheck source=etcd/cli/src/main/dist/lib/class-data.bash
+. "${BASH_SOURCE[0]%/*}/class-data.bash"
+
+# Runs the class $1 with the other arguments; the JVM takes the place of this shell.
+run() {
+  local name=$java_home/bin/java
+  yield_to_user
+  # On Linux, java finds its JDK under any name (libjli: SetExecname).
+  if [[ -n ${jangada_process_name:-} && $OSTYPE == linux* ]]; then
+    name=$jangada_process_name
+    options+=("-Djangada.process=$name")
+    # Some tools read only 4 KiB of a command line. Behind the list of jars, they would not see the member's flags.
+    export CLASSPATH=${libraries%:}
+  else
+    set -- -cp "${libraries%:}" "$@"
+  fi
+  # shellcheck disable=SC2086 # JANGADA_JAVA_OPTS holds several words on purpose.
+  exec -a "$name" "$java_home/bin/java" "${options[@]}" ${JANGADA_JAVA_OPTS:-} "$@"
+}
+
+find_java
+read_user_options
+# The JVM reads arguments, variables and names of files by the locale. A service has none, and its paths may have any letters.
+locale=${LC_ALL:-}
+export LC_ALL=C.UTF-8
+options=(
+  -Xss512k -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dio.netty.leakDetection.level=disabled
+  -Dio.netty.jfr.enabled=false # Its first event would have the JVM set up those of Flight Recorder.
+  "-Djangada.home=$home" "-Djangada.locale=$locale" "-Djava.library.path=$home/lib/native"
+)
+# For programs that run for long. Inlining kept shallow: the code is as fast, and is there after half the time and half the CPU.
+server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+# The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
+server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
+# A client command or a demo is over before better code than the quick compiler's has paid for itself.
+client_options=(-XX:TieredStopAtLevel=1)
+if [ "$java_version" -ge 24 ]; then
+  options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+fi
+if [ "$java_version" -ge 25 ]; then
+  options+=(-XX:+UseCompactObjectHeaders)
+  # With recorded profiles, the JVM would compile each method that the training has used often, however seldom this command uses it.
+  client_options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
+fi
+if [ "$java_version" = 25 ]; then
+  # A method that the training only saw inlined would be interpreted 20,000 times (HotSpot 25: CompilationPolicy::transition_from_none).
+  server_options+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1)
+fi
+if [ -t 1 ]; then
+  options+=(-Djangada.terminal=true)
+fi
+if [ -t 2 ]; then
+  options+=(-Djangada.terminal.err=true)
+fi
+printf -v libraries "%s:" "$home"/lib/*.jar
+# RocksDB would start a process to find out which C library there is, unless it is told.
+if [ -z "${ROCKSDB_MUSL_LIBC:-}" ] && ! compgen -G "/lib/ld-musl-*" >/dev/null; then
+  export ROCKSDB_MUSL_LIBC=false
+fi
+# glibc keeps the memory that RocksDB and the compilers have freed, until it is told to give it back.
+if [[ $java_version -ge 25 && $OSTYPE == linux-gnu* && ${ROCKSDB_MUSL_LIBC:-} == false ]]; then
+  server_options+=(-XX:TrimNativeHeapInterval=5000)
+fi

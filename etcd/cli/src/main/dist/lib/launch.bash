@@ -1,0 +1,67 @@
+# Chooses the JVM's options for the jangada command in "$@", and runs it. The scripts in bin read this file.
+#
+# A probe pays for each process that these scripts start. So they use the shell's own commands, and only those of bash 3.2, as on macOS.
+home=${BASH_SOURCE[0]%/lib/*}
+
+# The Debian package runs from a copy of its files, which an upgrade leaves alone: see its postinst.
+if [[ -L $home/current && -d $home/copies ]]; then
+  # shellcheck source=/dev/null
+  . "$(readlink -f "$home/current")/lib/launch.bash"
+fi
+
+# These commands belong to jangada-proof. If it is neither here nor on the PATH, the program below says how to get it.
+command=${1:-}
+[ "$command" != help ] || command=${2:-}
+case "$command" in
+  simulate | torture | conformance | check-history)
+    if proof=$(PATH="$home/bin:$PATH" command -v jangada-proof); then
+      JANGADA_JAVA_OPTS="-Djangada.program=jangada ${JANGADA_JAVA_OPTS:-}" exec "$proof" "$@"
+    fi
+    ;;
+esac
+
+# shellcheck source=etcd/cli/src/main/dist/lib/jvm.bash
+. "$home/lib/jvm.bash"
+# shellcheck source=etcd/cli/src/main/dist/lib/probe.bash
+. "$home/lib/probe.bash"
+
+if [ "$*" = "server --version" ]; then
+  # With the usual options and class data, the JVM would take over twice as long.
+  options=(-XX:-UsePerfData)
+  size_for_command
+  printf -v libraries '%s:' "$home"/lib/jangada-cli-*.jar "$home/lib/*"
+  run io.jangada.cli.VersionLines
+fi
+
+command=${1:-}
+if [[ $command == -* && " $* " == *" bench "* ]]; then # Flags may stand before it.
+  command=bench
+fi
+case "$command" in
+  server | snapshot | etcdutl | train | bench)
+    recorded=server
+    options+=("${server_options[@]}")
+    size_for_server
+    ;;
+  *)
+    recorded=client
+    options+=("${client_options[@]}")
+    size_for_command
+    if [ "$command" = train-probe ] || is_probe "$@"; then prepare_probe "$@"; fi
+    ;;
+esac
+
+if [ "$command" = train-probe ]; then
+  record_class_data "$recorded" io.jangada.cli.TrainProbe
+  exit
+elif [[ $command == train* ]]; then
+  record_class_data "$recorded" io.jangada.cli.Main "$@"
+  exit
+fi
+use_class_data "$recorded"
+# Signals that end a JVM, and that etcd passes over: the JVM takes them for ignored from this shell. So would the programs that
+# client commands run.
+if [ "$command" = server ]; then
+  trap '' USR1 ALRM VTALRM PROF IO PWR
+fi
+run io.jangada.cli.Main "$@"

@@ -1,0 +1,71 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** docs/troubleshooting.md quotes messages as the program prints them. */
+class TroubleshootingPageTest {
+    private static final Path ROOT = Path.of("../..");
+    private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
+    /** Where a message goes on with a value, or with the text of its cause. */
+    private static final Pattern VALUES = Pattern.compile("…|=ID|: ");
+    private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
+    /** Of the operating system and the JVM. */
+    private static final Set<String> OTHERS = Set.of("No space left on device",
+            "Connection refused", "OutOfMemoryError");
+
+    @Test
+    void everyQuotedMessageIsInTheCode() throws IOException {
+        String code = code();
+        List<String> messages = messages();
+        assertThat(messages).hasSizeGreaterThan(50);
+        assertThat(messages).allSatisfy(message -> {
+            for (String part : VALUES.split(message, -1)) {
+                assertThat(code).as(message).contains(part.strip());
+            }
+        });
+    }
+
+    /** In the first column of each table. */
+    private static List<String> messages() throws IOException {
+        List<String> messages = new ArrayList<>();
+        for (String row : NamedTests
+                .rows(Files.readAllLines(ROOT.resolve("docs/troubleshooting.md")))) {
+            QUOTED.matcher(row.split("\\|", -1)[1]).results().map(found -> found.group(1))
+                    .filter(message -> !OTHERS.contains(message)).forEach(messages::add);
+        }
+        return messages;
+    }
+
+    /** Of all modules, with the parts of each text joined. */
+    private static String code() throws IOException {
+        StringBuilder code = new StringBuilder();
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
+            for (Path module : modules.toList()) {
+                append(code, module.resolve("src/main/java"));
+                append(code, module.resolve("src/main/dist"));
+            }
+        }
+        return CONCATENATION.matcher(code).replaceAll("").replace("\\\"", "\"");
+    }
+
+    private static void append(StringBuilder code, Path folder) throws IOException {
+        if (Files.isDirectory(folder)) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    code.append(Files.readString(file));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly>
+  <id>archive</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <baseDirectory>jangada-proof-${project.version}</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/dist/bin</directory>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/dist/lib</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- Its libraries, and the server that it tests if it is not told another one. -->
+    <fileSet>
+      <directory>${root.dir}/etcd/cli/${target.dir}/dist/bin</directory>
+      <outputDirectory>bin</outputDirectory>
+      <includes>
+        <include>jangada</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${root.dir}/etcd/cli/${target.dir}/dist/lib</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <excludes>
+        <exclude>*.aot*</exclude>
+        <exclude>*.jsa*</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${root.dir}/etcd/cli/${target.dir}/dist/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${root.dir}</directory>
+      <outputDirectory/>
+      <includes>
+        <include>LICENSE</include>
+        <include>verification/proof/README.md</include>
+        <include>verification/simulation/README.md</include>
+        <include>verification/checker/README.md</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+  </fileSets>
+</assembly>

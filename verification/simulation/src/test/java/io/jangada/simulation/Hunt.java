@@ -1,0 +1,89 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+
+/**
+ * Runs one seed after the other until one is broken, for each of the bugs that {@code verification/simulation/mutants} plants: how long
+ * it would live. Several processes share the bugs.
+ */
+final class Hunt {
+    private static final int OPTIONS = 4;
+
+    private final long seeds;
+    private final Duration span;
+
+    private Hunt(long seeds, Duration span) {
+        this.seeds = seeds;
+        this.span = span;
+    }
+
+    /**
+     * Prints a line for each bug, whose fields are separated by tabs: its name; {@code killed}, the seed, the seconds it
+     * took and what was broken; or {@code survived}, how many seeds, and the seconds; or {@code not planted} and why.
+     *
+     * @param arguments the root of the sources; a folder that the processes share; how many seeds at the most, from 1 on;
+     *     for how many virtual seconds the world is hostile; and the patches
+     */
+    public static void main(String[] arguments) throws Exception {
+        Path root = Path.of(arguments[0]);
+        Path shared = Path.of(arguments[1]);
+        Hunt hunt = new Hunt(Long.parseLong(arguments[2]),
+                Duration.ofSeconds(Long.parseLong(arguments[3])));
+        for (String patch : List.of(arguments).subList(OPTIONS, arguments.length)) {
+            PlantedBug bug = PlantedBug.read(Path.of(patch));
+            Path classes = shared.resolve(bug.name());
+            if (isFirst(classes)) {
+                System.out.println(bug.name() + "\t" + hunt.verdict(bug, root, classes));
+            }
+        }
+    }
+
+    private static boolean isFirst(Path folder) throws IOException {
+        try {
+            Files.createDirectory(folder);
+            return true;
+        } catch (FileAlreadyExistsException another) {
+            return false;
+        }
+    }
+
+    private String verdict(PlantedBug bug, Path root, Path classes) throws IOException {
+        Planting planted;
+        try {
+            planted = Planting.of(bug, root, classes);
+        } catch (IllegalArgumentException e) {
+            return "not planted: " + oneLine(e.toString());
+        }
+        try (planted) {
+            return hunted(bug);
+        }
+    }
+
+    private String hunted(PlantedBug bug) {
+        long begunNanos = System.nanoTime();
+        for (long seed = 1; seed <= seeds; seed++) {
+            Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);
+            Scenario scenario = bug.faults().isEmpty() ? chosen : chosen.withFaults(bug.faults());
+            if (Simulation.run(scenario) instanceof Verdict.Broken broken) {
+                return "killed\t" + seed + "\t" + seconds(begunNanos) + "\t"
+                        + oneLine(broken.what());
+            }
+        }
+        return "survived\t" + seeds + "\t" + seconds(begunNanos);
+    }
+
+    private static String oneLine(String text) {
+        return text.replaceAll("\\s+", " ");
+    }
+
+    private static String seconds(long begunNanos) {
+        return "%.1f".formatted((System.nanoTime() - begunNanos) / 1e9);
+    }
+}

@@ -1,0 +1,90 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import static java.util.Comparator.comparingInt;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A bug that {@code verification/simulation/mutants} plants: a patch, whose first line says what is broken.
+ *
+ * @param faults which are at work with every seed that hunts it; none if those that the seed chooses are
+ */
+record PlantedBug(String name, String what, Set<Fault> faults, List<Change> changes) {
+
+    private static final String SUFFIX = ".patch";
+    private static final String FAULTS = "Faults: ";
+    private static final String FILE = "+++ b/";
+    private static final String CHANGE = "@@ -";
+
+    /** What a file has from about {@code line} on, and what it has there when the bug is planted. */
+    record Change(Path file, int line, List<String> before, List<String> after) {
+        private void apply(List<String> source) {
+            int place = IntStream.rangeClosed(0, source.size() - before.size()).boxed()
+                    .filter(from -> source.subList(from, from + before.size()).equals(before))
+                    .min(comparingInt(from -> Math.abs(from + 1 - line)))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            file + " no longer has, near line " + line + ":\n"
+                                    + String.join("\n", before)));
+            source.subList(place, place + before.size()).clear();
+            source.addAll(place, after);
+        }
+
+        private void take(String line) {
+            String content = line.isEmpty() ? "" : line.substring(1);
+            if (!line.startsWith("+")) {
+                before.add(content);
+            }
+            if (!line.startsWith("-")) {
+                after.add(content);
+            }
+        }
+    }
+
+    /** What the files that the bug changes are when it is planted. */
+    Map<Path, List<String>> sources(Path root) throws IOException {
+        Map<Path, List<String>> sources = new TreeMap<>();
+        for (Change change : changes) {
+            List<String> source = sources.get(change.file());
+            if (source == null) {
+                source = new ArrayList<>(Files.readAllLines(root.resolve(change.file())));
+                sources.put(change.file(), source);
+            }
+            change.apply(source);
+        }
+        return sources;
+    }
+
+    static PlantedBug read(Path patch) throws IOException {
+        List<String> lines = Files.readAllLines(patch);
+        Set<Fault> faults = EnumSet.noneOf(Fault.class);
+        List<Change> changes = new ArrayList<>();
+        Path file = patch;
+        for (String line : lines) {
+            if (line.startsWith(FAULTS)) {
+                for (String fault : line.substring(FAULTS.length()).split(",", -1)) {
+                    faults.add(Fault.valueOf(fault));
+                }
+            } else if (line.startsWith(FILE)) {
+                file = Path.of(line.substring(FILE.length()));
+            } else if (line.startsWith(CHANGE)) {
+                int from = Integer.parseInt(line.substring(CHANGE.length(), line.indexOf(',')));
+                changes.add(new Change(file, from, new ArrayList<>(), new ArrayList<>()));
+            } else if (!changes.isEmpty() && !line.startsWith("--- ")) {
+                changes.getLast().take(line);
+            }
+        }
+        String name = patch.getFileName().toString();
+        return new PlantedBug(name.substring(0, name.length() - SUFFIX.length()), lines.getFirst(),
+                faults, changes);
+    }
+}
