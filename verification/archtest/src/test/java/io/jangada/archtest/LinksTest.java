@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Every link from a page to a file or a heading of this project leads there. */
 class LinksTest {
-    private static final Path ROOT = Path.of("../..");
     private static final Pattern LINK = Pattern
             .compile("\\]\\((?!https?://)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
 
@@ -37,8 +36,8 @@ class LinksTest {
 
     /** At the root, in a module or an example, and below {@code docs}. */
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> near = Files.walk(ROOT, 3);
-                Stream<Path> documents = Files.walk(ROOT.resolve("docs"))) {
+        try (Stream<Path> near = Files.walk(Checkout.ROOT, 3);
+                Stream<Path> documents = Files.walk(Checkout.ROOT.resolve("docs"))) {
             return Stream.concat(near, documents).map(Path::normalize)
                     .filter(path -> path.toString().endsWith(".md")).distinct().sorted().toList();
         }

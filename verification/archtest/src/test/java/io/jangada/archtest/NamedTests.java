@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 /** The tests of all modules, by the names under which the tables of documents point to them. */
 final class NamedTests {
-    private static final Path ROOT = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`(\\w+)\\.(\\w+)`");
 
     /** The text of each class, by its simple name. */
@@ -32,12 +31,10 @@ final class NamedTests {
      */
     static NamedTests read() throws IOException {
         Map<String, String> sources = new HashMap<>();
-        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
-            for (Path module : modules.toList()) {
-                Path tests = module.resolve("src/test/java");
-                if (Files.isDirectory(tests)) {
-                    add(tests, sources);
-                }
+        for (Path module : Checkout.modules()) {
+            Path tests = module.resolve("src/test/java");
+            if (Files.isDirectory(tests)) {
+                add(tests, sources);
             }
         }
         return new NamedTests(sources);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** docs/troubleshooting.md quotes messages as the program prints them. */
 class TroubleshootingPageTest {
-    private static final Path ROOT = Path.of("../..");
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     /** Where a message goes on with a value, or with the text of its cause. */
     private static final Pattern VALUES = Pattern.compile("…|=ID|: ");
@@ -40,7 +39,7 @@ class TroubleshootingPageTest {
     private static List<String> messages() throws IOException {
         List<String> messages = new ArrayList<>();
         for (String row : NamedTests
-                .rows(Files.readAllLines(ROOT.resolve("docs/troubleshooting.md")))) {
+                .rows(Files.readAllLines(Checkout.ROOT.resolve("docs/troubleshooting.md")))) {
             QUOTED.matcher(row.split("\\|", -1)[1]).results().map(found -> found.group(1))
                     .filter(message -> !OTHERS.contains(message)).forEach(messages::add);
         }
@@ -50,11 +49,9 @@ class TroubleshootingPageTest {
     /** Of all modules, with the parts of each text joined. */
     private static String code() throws IOException {
         StringBuilder code = new StringBuilder();
-        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
-            for (Path module : modules.toList()) {
-                append(code, module.resolve("src/main/java"));
-                append(code, module.resolve("src/main/dist"));
-            }
+        for (Path module : Checkout.modules()) {
+            append(code, module.resolve("src/main/java"));
+            append(code, module.resolve("src/main/dist"));
         }
         return CONCATENATION.matcher(code).replaceAll("").replace("\\\"", "\"");
     }

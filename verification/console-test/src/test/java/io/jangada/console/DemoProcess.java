@@ -24,7 +24,8 @@ final class DemoProcess implements AutoCloseable {
 
     /** Starts the demo with its data in {@code folder}, and waits until it serves. The demo gives up by itself after a minute. */
     static DemoProcess start(Path folder) throws IOException {
-        Path program = Path.of(System.getProperty("jangada.dist", "../../etcd/cli/target/dist"), "bin",
+        Path program = Path.of(System.getProperty("jangada.dist", "../../etcd/cli/target/dist"),
+                "bin",
                 "jangada");
         Process process = new ProcessBuilder(program.toString(), "demo", "--data-dir",
                 folder.toString()).redirectErrorStream(true).start();
