@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 
 /**
  * The long answers on their way from the services to the client ports. gRPC writes only complete messages. So a service answers with a
- * small <em>note</em> instead. The note has a secret of this process and a number, so no other message looks like it. The client port finds
- * the note among the frames that gRPC writes, and replaces it by the answer with that number. Thread-safe.
+ * small <em>placeholder</em> instead. It has a secret of this process and a number, so no other message looks like it. The client port
+ * finds the placeholder among the frames that gRPC writes, and replaces it by the answer with that number. Thread-safe.
  */
 public final class LongAnswers {
     private static final Context.Key<Boolean> WITHOUT_PORT = Context.key("jangada-without-port");
@@ -36,19 +36,20 @@ public final class LongAnswers {
     private static final int NUMBER_BYTES = Long.BYTES;
     private static final int TAG_BYTES = 6; // Five bytes for the tag, one for the length.
     private static final int PREFIX_BYTES = 5; // gRPC's prefix has a flag and the length.
-    private static final int NOTE_BYTES = PREFIX_BYTES + TAG_BYTES + SECRET_BYTES + NUMBER_BYTES;
+    private static final int PLACEHOLDER_BYTES = PREFIX_BYTES + TAG_BYTES + SECRET_BYTES
+            + NUMBER_BYTES;
 
     private final byte[] secret = new byte[SECRET_BYTES];
     private final LongConsumer sent;
-    /** The number of the last note. The number 0 stands for the reset of a stream. */
+    /** The number of the last placeholder. The number 0 stands for the reset of a stream. */
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, LongAnswer> announced = new ConcurrentHashMap<>();
 
     /**
-     * No answers yet.
+     * Creates an empty set of answers.
      *
      * @param random creates the secret
-     * @param sent gets the number of bytes that are sent beyond those that gRPC counts; the sending loop calls it
+     * @param sent receives the bytes by which an answer exceeds its placeholder, which gRPC does not count; runs on the connection's loop
      */
     public LongAnswers(SecureRandom random, LongConsumer sent) {
         random.nextBytes(secret);
@@ -84,7 +85,7 @@ public final class LongAnswers {
         return trailers.containsKey(TOO_LONG);
     }
 
-    /** Registers {@code answer} and returns a note for it. When the call is over, the caller must {@link #forget} the note. */
+    /** Registers {@code answer} and returns a placeholder for it. When the call is over, the caller must {@link #forget} the placeholder. */
     public Note announce(LongAnswer answer) {
         long number = numbers.incrementAndGet();
         announced.put(number, answer);
@@ -116,35 +117,35 @@ public final class LongAnswers {
     /**
      * The placeholder for an answer.
      *
-     * @param number of the answer
-     * @param message that the service sends instead of the answer
+     * @param number identifies the answer
+     * @param message the service sends this message instead of the answer
      */
     public record Note(long number, RangeResponse message) {}
 
     /**
-     * The answer that {@code frame} stands for, if it is a note. The frame has a message with its prefix. Each answer can be taken once.
-     * Afterwards, the frame has only the prefix for the answer.
+     * If {@code frame} is a placeholder with gRPC's prefix, removes its answer and returns it. In that case, this method also cuts the frame
+     * to the prefix, and writes the answer's length into the prefix.
      */
     public Optional<LongAnswer> take(ByteBuf frame) {
-        if (announced.isEmpty() || !isNote(frame)) {
+        if (announced.isEmpty() || !isPlaceholder(frame)) {
             return Optional.empty();
         }
         int begin = frame.readerIndex();
         Optional<LongAnswer> found = Optional.ofNullable(announced.remove(number(frame)));
         found.ifPresent(answer -> {
             frame.setInt(begin + 1, answer.bytes()).writerIndex(begin + PREFIX_BYTES);
-            sent.accept(answer.bytes() - (NOTE_BYTES - PREFIX_BYTES));
+            sent.accept(answer.bytes() - (PLACEHOLDER_BYTES - PREFIX_BYTES));
         });
         return found;
     }
 
     /** Whether {@code frame} asks for a reset of its stream. */
     public boolean isReset(ByteBuf frame) {
-        return isNote(frame) && number(frame) == 0;
+        return isPlaceholder(frame) && number(frame) == 0;
     }
 
-    private boolean isNote(ByteBuf frame) {
-        if (frame.readableBytes() != NOTE_BYTES) {
+    private boolean isPlaceholder(ByteBuf frame) {
+        if (frame.readableBytes() != PLACEHOLDER_BYTES) {
             return false;
         }
         int token = frame.readerIndex() + PREFIX_BYTES + TAG_BYTES;
@@ -156,7 +157,8 @@ public final class LongAnswers {
         return true;
     }
 
-    private static long number(ByteBuf note) {
-        return note.getLong(note.readerIndex() + PREFIX_BYTES + TAG_BYTES + SECRET_BYTES);
+    private static long number(ByteBuf placeholder) {
+        return placeholder
+                .getLong(placeholder.readerIndex() + PREFIX_BYTES + TAG_BYTES + SECRET_BYTES);
     }
 }

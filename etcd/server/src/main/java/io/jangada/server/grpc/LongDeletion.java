@@ -46,7 +46,7 @@ record LongDeletion(LocalMember member, AccessGuard access, Caller caller,
     }
 
     @Override
-    public DeleteRangeResponse note(UnknownFieldSet fields) {
+    public DeleteRangeResponse placeholder(UnknownFieldSet fields) {
         return DeleteRangeResponse.newBuilder().setUnknownFields(fields).build();
     }
 

@@ -39,10 +39,10 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
     /** Receives the requested part. Written before the request is passed to the thread of the long ranges. */
     private volatile Consumer<ByteString> partReceiver = part -> {};
     /**
-     * The number of the note that stands for the answer (see {@link LongAnswers}); 0 without one. Written before the note is sent; read
-     * when the call is over.
+     * The number of the answer's placeholder (see {@link LongAnswers}); 0 without one. Written before the placeholder is sent; read when
+     * the call is over.
      */
-    private volatile long noteNumber;
+    private volatile long placeholderNumber;
 
     /**
      * A read that can give its answer in two ways. Both throw a {@link RequestRejected} if the answer exceeds the allowance, or the request
@@ -56,7 +56,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
         Pieces pieces(ReadView view, Allowance allowance);
 
         /** A message of the answer's type that has nothing but {@code fields}. */
-        T note(UnknownFieldSet fields);
+        T placeholder(UnknownFieldSet fields);
 
         /** The error that the client gets if {@code error} prevents the answer. */
         default EtcdError refusal(EtcdError error) {
@@ -154,13 +154,13 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
             return;
         }
         bytes = (int) made.pieces().bytes();
-        LongAnswers.Note note = ranges.answers().announce(this);
-        noteNumber = note.number();
+        LongAnswers.Note placeholder = ranges.answers().announce(this);
+        placeholderNumber = placeholder.number();
         if (over.get()) {
-            ranges.answers().forget(note.number());
+            ranges.answers().forget(placeholder.number());
             return;
         }
-        out.onNext(asked.note(note.message().getUnknownFields()));
+        out.onNext(asked.placeholder(placeholder.message().getUnknownFields()));
         out.onCompleted();
     }
 
@@ -190,7 +190,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true) && read != null) {
-            ranges.answers().forget(noteNumber);
+            ranges.answers().forget(placeholderNumber);
             ranges.end(this);
         }
     }

@@ -33,7 +33,7 @@ record PlannedRange(LocalMember member, RangeRequest request)
     }
 
     @Override
-    public RangeResponse note(UnknownFieldSet fields) {
+    public RangeResponse placeholder(UnknownFieldSet fields) {
         return RangeResponse.newBuilder().setUnknownFields(fields).build();
     }
 

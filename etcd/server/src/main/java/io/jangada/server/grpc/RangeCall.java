@@ -56,10 +56,10 @@ final class RangeCall implements LongCall, LongAnswer {
     /** Receives the requested part. Written before the request is passed to the thread of the long ranges. */
     private volatile Consumer<ByteString> partReceiver = part -> {};
     /**
-     * The number of the note that stands for the answer (see {@link LongAnswers}); 0 without one. Written before the note is sent; read
-     * when the call is over.
+     * The number of the answer's placeholder (see {@link LongAnswers}); 0 without one. Written before the placeholder is sent; read when
+     * the call is over.
      */
-    private volatile long noteNumber;
+    private volatile long placeholderNumber;
 
     /** Must be called while the call starts. */
     RangeCall(LocalMember member, LongRanges ranges, RangeRequest request,
@@ -171,13 +171,13 @@ final class RangeCall implements LongCall, LongAnswer {
         }
         bytes = (int) all;
         rest = rest.toBuilder().setKey(request.getKey()).build();
-        LongAnswers.Note note = ranges.answers().announce(this);
-        noteNumber = note.number();
+        LongAnswers.Note placeholder = ranges.answers().announce(this);
+        placeholderNumber = placeholder.number();
         if (over.get()) {
-            ranges.answers().forget(note.number());
+            ranges.answers().forget(placeholder.number());
             return;
         }
-        out.onNext(note.message());
+        out.onNext(placeholder.message());
         out.onCompleted();
     }
 
@@ -247,7 +247,7 @@ final class RangeCall implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true)) {
-            ranges.answers().forget(noteNumber);
+            ranges.answers().forget(placeholderNumber);
             ranges.end(this);
         }
     }

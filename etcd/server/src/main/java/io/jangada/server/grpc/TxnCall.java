@@ -50,7 +50,7 @@ record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest
     }
 
     @Override
-    public TxnResponse note(UnknownFieldSet fields) {
+    public TxnResponse placeholder(UnknownFieldSet fields) {
         return TxnResponse.newBuilder().setUnknownFields(fields).build();
     }
 

@@ -6,6 +6,7 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.LongAnswerWriter;
 import io.jangada.server.grpc.GatedRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
@@ -119,10 +120,9 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
      */
     private void watch(ChannelHandlerContext context, GrpcHttp2ConnectionHandler handler) {
         CountedWindows windows = CountedWindows.of(handler.encoder());
-        context.pipeline()
-                .addBefore(context.name(), null,
-                        new StalledClients(windows, stallTimeout))
-                .addLast(new LongAnswerWriter(answers, windows));
+        context.pipeline().addBefore(context.name(), null,
+                new StalledClients(windows, stallTimeout));
+        LongAnswerWriter.addTo(context.pipeline(), handler.encoder(), answers, windows::watch);
         if (http != null) {
             Http2Requests.addTo(handler, windows, http);
         }

@@ -1,12 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.http;
+package io.jangada.server.answer.internal;
 
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2RemoteFlowController.FlowControlled;
@@ -18,12 +17,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends a long answer on its HTTP/2 stream. Each part is made when the previous one has been written. So only one part is in memory at a
- * time, however long the answer is and however slowly the client reads. What gRPC writes after the answer, its trailers, waits until the
- * end. Belongs to the connection's loop.
+ * time, however long the answer is and however slowly the client reads. gRPC's trailers wait until the last part is queued.
+ * Belongs to the connection's loop.
  */
 final class AnswerBody {
-    private final CountedWindows windows;
-    private final Http2ConnectionEncoder encoder;
+    private final SplicingFlow flow;
     private final Http2Stream stream;
     private final LongAnswer answer;
     private final Queue<FlowControlled> waiting = new ArrayDeque<>();
@@ -31,10 +29,8 @@ final class AnswerBody {
     private boolean adding;
     private boolean over;
 
-    AnswerBody(CountedWindows windows, Http2ConnectionEncoder encoder, Http2Stream stream,
-            LongAnswer answer) {
-        this.windows = windows;
-        this.encoder = encoder;
+    AnswerBody(SplicingFlow flow, Http2Stream stream, LongAnswer answer) {
+        this.flow = flow;
         this.stream = stream;
         this.answer = answer;
         this.leftBytes = answer.bytes();
@@ -57,7 +53,7 @@ final class AnswerBody {
     }
 
     private ChannelHandlerContext context() {
-        return windows.channelHandlerContext();
+        return flow.channelHandlerContext();
     }
 
     private void add(ByteString part) {
@@ -65,22 +61,21 @@ final class AnswerBody {
             return;
         }
         if (part.isEmpty() || part.size() > leftBytes) {
-            /* gRPC has already announced the length of the message. The reset shows the client that it is incomplete. */
-            var ignored = encoder.writeRstStream(context(), stream.id(),
-                    Http2Error.INTERNAL_ERROR.code(), context().newPromise());
+            /* The length of the message is already written. The reset tells the client that the message is incomplete. */
+            flow.writeReset(stream);
             context().flush();
             return;
         }
         leftBytes -= part.size();
         adding = true;
-        ChannelFuture written = encoder.writeData(context(), stream.id(),
+        ChannelFuture written = flow.encoder().writeData(context(), stream.id(),
                 Unpooled.wrappedBuffer(part.asReadOnlyByteBuffer()), 0, false,
                 context().newPromise());
         adding = false;
         if (leftBytes == 0) {
             over = true;
-            windows.ended(stream);
-            waiting.forEach(payload -> windows.addFlowControlled(stream, payload));
+            flow.ended(stream);
+            waiting.forEach(payload -> flow.addFlowControlled(stream, payload));
         } else {
             written.addListener(done -> {
                 if (done.isSuccess()) {
@@ -88,7 +83,7 @@ final class AnswerBody {
                 }
             });
         }
-        windows.flush();
+        flow.flush();
     }
 
     /** The stream is closed. Drops everything that was still to be written. */
