@@ -1,4 +1,5 @@
-/** This member, from the services' point of view: proposals, reads and headers. Thread-safe. */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The member as the services see it: its parts, and the way of proposals and linearizable reads through its Raft group. */
 @NullMarked
 package io.jangada.server.member;
 

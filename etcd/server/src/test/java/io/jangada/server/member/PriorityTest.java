@@ -23,11 +23,11 @@ class PriorityTest {
                 .isTrue();
         assertThat(of(request.clone().setCompaction(CompactionRequest.getDefaultInstance())))
                 .isTrue();
-        assertThat(LocalMember.hasPriority(Caller.MEMBER, InternalRaftRequest.newBuilder()
+        assertThat(Proposer.hasPriority(Caller.MEMBER, InternalRaftRequest.newBuilder()
                 .setPut(PutRequest.getDefaultInstance()).build())).isTrue();
     }
 
     private static boolean of(InternalRaftRequest.Builder request) {
-        return LocalMember.hasPriority(Caller.ANONYMOUS, request.build());
+        return Proposer.hasPriority(Caller.ANONYMOUS, request.build());
     }
 }

@@ -1,0 +1,72 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.member;
+
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.ReadResult;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.trace.RequestTrace.Way;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs linearizable reads when the Raft group permits them, and counts slow and refused permits. Thread-safe; no method blocks. */
+final class ReadPermits {
+    /** A read that waits longer is counted as slow; etcd asks again after this time. */
+    private static final long SLOW_READ_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final Clock clock;
+    private final RequestTracer tracer;
+    private final LongAdder refusals = new LongAdder();
+    private final LongAdder slow = new LongAdder();
+
+    ReadPermits(Clock clock, RequestTracer tracer) {
+        this.clock = clock;
+        this.tracer = tracer;
+    }
+
+    /** Asks for {@code permit}, and then runs {@code read} or {@code failed} on the thread that completes it. */
+    void whenPermitted(Supplier<CompletableFuture<ReadResult>> permit, Runnable read,
+            Consumer<EtcdError> failed) {
+        long begunNanos = clock.nanos();
+        Caller caller = Caller.current();
+        RequestTrace begun = tracer.begin(Way.READ, caller, begunNanos);
+        var ignored = permit.get().whenComplete((result, failure) -> {
+            if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
+                slow.increment();
+            }
+            if (failure != null) {
+                failed.accept(EtcdError.STOPPED);
+                return;
+            }
+            RequestTrace trace = tracer.end(begun, Way.READ, caller, begunNanos,
+                    result instanceof ReadResult.Ready(long index) ? index : 0);
+            if (trace == RequestTrace.NONE) {
+                finish(result, read, failed);
+            } else {
+                trace.context().run(() -> finish(result, read, failed));
+            }
+        });
+    }
+
+    private void finish(ReadResult result, Runnable read, Consumer<EtcdError> failed) {
+        switch (result) {
+            case ReadResult.Ready ignored -> read.run();
+            case ReadResult.Refused refused -> {
+                refusals.increment();
+                failed.accept(GroupErrors.refused(refused.reason()));
+            }
+        }
+    }
+
+    long refusedCount() {
+        return refusals.sum();
+    }
+
+    long slowCount() {
+        return slow.sum();
+    }
+}
