@@ -35,14 +35,16 @@ locale=${LC_ALL:-}
 export LC_ALL=C.UTF-8
 options=(
   -Xss512k -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dio.netty.leakDetection.level=disabled
-  -Dio.netty.jfr.enabled=false # Its first event would have the JVM set up those of Flight Recorder.
+  -Dio.netty.jfr.enabled=false # Netty's first event would make the JVM initialize Flight Recorder.
   "-Djangada.home=$home" "-Djangada.locale=$locale" "-Djava.library.path=$home/lib/native"
 )
-# For programs that run for long. Inlining kept shallow: the code is as fast, and is there after half the time and half the CPU.
+# For programs that run for long. Shallow inlining gives code that is as fast, and shortens the warm-up: with the JVM's default
+# limits, a new cluster does half as many puts. Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the
+# processors from the first requests.
 server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
-# A client command or a demo is over before better code than the quick compiler's has paid for itself.
+# A client command or a demo ends before the optimizing compiler would save more time than it takes.
 client_options=(-XX:TieredStopAtLevel=1)
 if [ "$java_version" -ge 24 ]; then
   options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)

@@ -59,8 +59,8 @@ elif [[ $command == train* ]]; then
   exit
 fi
 use_class_data "$recorded"
-# Signals that end a JVM, and that etcd passes over: the JVM takes them for ignored from this shell. So would the programs that
-# client commands run.
+# These signals end a JVM, but etcd ignores them. The JVM inherits ignored signals from this shell. Client commands keep the default,
+# because the programs that they run would inherit the setting too.
 if [ "$command" = server ]; then
   trap '' USR1 ALRM VTALRM PROF IO PWR
 fi

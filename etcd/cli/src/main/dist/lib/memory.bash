@@ -32,7 +32,7 @@ size_for_server() {
     options+=(-XX:CICompilerCount=2)
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
   elif [ -r "$huge_pages" ] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
-    options+=(-XX:+UseTransparentHugePages) # The kernel gives them only to those who ask. They save processor time, and cost memory.
+    options+=(-XX:+UseTransparentHugePages) # The kernel gives them only on request. They save processor time, and cost memory.
   fi
 }
 
