@@ -29,7 +29,8 @@ public abstract class Proposal {
 
     /**
      * Whether the caller still wants this proposal. The loop asks this just before the core takes
-     * it. If not, the loop drops it without calling {@link #proposed}.
+     * it, and repeatedly while it is the oldest one that waits for a leader. If not, the loop drops
+     * it without calling {@link #proposed}.
      */
     protected boolean isWanted() {
         return true;

@@ -41,6 +41,17 @@ final class ProposalQueue {
                 proposeChange();
             }
         }
+        dropWithdrawn();
+    }
+
+    /*
+     * Without a leader, proposals that have timed out would keep their memory and their places until
+     * the next election. They time out in their order, so the loop looks only at the oldest.
+     */
+    private void dropWithdrawn() {
+        while (!held.isEmpty() && !held.element().isWanted()) {
+            mailbox.release(1, held.remove().bytes());
+        }
     }
 
     private void proposeChange() {
