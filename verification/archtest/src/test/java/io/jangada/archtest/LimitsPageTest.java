@@ -12,10 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Each limit in docs/limits.md and verification/archtest/limits.md has tests, which exist. */
 class LimitsPageTest {
-    /** Limits that no test reaches; not to become more. */
-    private static final int WITHOUT_TEST_MAX = 4;
     private static final String HEAD = "| limit |";
-    /** Of a row with a limit and its tests, which is split at the bars. */
+    /** The number of parts of a row that has only a limit and its tests, after a split at the bars. */
     private static final int SHORT_CELLS = 4;
 
     @Test
@@ -23,15 +21,10 @@ class LimitsPageTest {
         NamedTests tests = NamedTests.read();
         List<String[]> rows = rows(Path.of("limits.md"));
         assertThat(rows).hasSizeGreaterThan(80);
-        int without = 0;
         for (String[] row : rows) {
-            String last = row[row.length - 2];
-            if (tests.checked(last) == 0) {
-                assertThat(last).as(row[1]).isEqualTo(" none ");
-                without++;
-            }
+            assertThat(tests.checked(row[row.length - 2])).as("tests of the limit:%s", row[1])
+                    .isPositive();
         }
-        assertThat(without).isLessThanOrEqualTo(WITHOUT_TEST_MAX);
     }
 
     @Test
@@ -42,7 +35,7 @@ class LimitsPageTest {
                         .map(row -> row[1]).toList());
     }
 
-    /** The cells of each row, of tables of limits. */
+    /** The cells of each row in the tables of limits. */
     private static List<String[]> rows(Path page) throws IOException {
         List<String[]> rows = new ArrayList<>();
         boolean isInTable = false;

@@ -69,7 +69,7 @@ public final class ClusterChanges {
      * change is in progress, it waits, up to the request timeout.
      */
     public void make(ClusterChange change, Answer answer) {
-        attempt(change, answer, System.nanoTime() + member.config().requestTimeout().toNanos());
+        attempt(change, answer, member.nanos() + member.config().requestTimeout().toNanos());
     }
 
     private void attempt(ClusterChange change, Answer answer, long deadlineNanos) {
@@ -216,7 +216,7 @@ public final class ClusterChanges {
             case LEADS, CHANGE_IN_PROGRESS, NOT_TAKEN -> EtcdError.TIMEOUT;
             case STOPPED -> EtcdError.STOPPED;
         };
-        boolean waits = error == EtcdError.TIMEOUT && System.nanoTime() - deadlineNanos < 0;
+        boolean waits = error == EtcdError.TIMEOUT && member.nanos() - deadlineNanos < 0;
         if (waits) {
             member.loop().schedule(() -> attempt(change, answer, deadlineNanos), RETRY_NANOS);
         } else {
