@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -160,6 +161,11 @@ final class MemberProcess implements AutoCloseable {
     int awaitExit() throws InterruptedException {
         assertThat(running().waitFor(60, TimeUnit.SECONDS)).as("ends within 60 s").isTrue();
         return running().exitValue();
+    }
+
+    /** Waits until the process has ended, but no longer than {@code span}. */
+    boolean endsWithin(Duration span) throws InterruptedException {
+        return running().waitFor(span.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void signal(String name) throws IOException, InterruptedException {

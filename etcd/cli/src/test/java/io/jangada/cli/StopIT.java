@@ -8,9 +8,9 @@ import io.jangada.api.etcd.PutRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,9 +19,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a member stops gracefully and exits with 0. The tests print how long that takes. */
+/** Tests that a member stops gracefully, in the promised time, and exits with 0. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StopIT {
+    /** The promise of docs/operating.md, "Stopping a member". */
+    private static final Duration WAIT_MAX = Duration.ofMillis(1_500);
+
     @AutoClose
     @SuppressWarnings("NullAway.Init") // Set in start().
     private Cluster cluster;
@@ -38,13 +41,8 @@ class StopIT {
             for (int round = 0; round < 3; round++) {
                 writers.awaitMore(300);
                 MemberProcess leader = cluster.awaitLeader();
-                long told = System.nanoTime();
-                assertThat(leader.stop()).as("exit code").isZero();
-                long ended = System.nanoTime();
+                assertStopsInTime(leader);
                 cluster.awaitLeader();
-                System.out.printf("stopMillis=%d millisWithoutLeader=%d%n",
-                        TimeUnit.NANOSECONDS.toMillis(ended - told),
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ended));
                 leader.start();
                 cluster.awaitLeaderEverywhere();
             }
@@ -53,13 +51,23 @@ class StopIT {
         }
     }
 
+    /** The leader waits longest if its followers stay connected, but do not answer its hand-over. */
     @Test
-    void membersExitWithZeroAndRestart() throws Exception {
+    void membersExitInTimeAndRestart() throws Exception {
         try (var writers = new Writers(cluster.members(), 4)) {
             writers.awaitMore(300);
             writers.stop();
-            for (MemberProcess member : List.copyOf(cluster.members())) {
-                assertThat(member.stop()).as("exit code").isZero();
+            MemberProcess leader = cluster.awaitLeader();
+            var followers = new ArrayList<>(cluster.members());
+            followers.remove(leader);
+            signal("STOP", followers);
+            try {
+                assertStopsInTime(leader);
+            } finally {
+                signal("CONT", followers);
+            }
+            for (MemberProcess member : followers) {
+                assertStopsInTime(member);
             }
             cluster.start();
             assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
@@ -84,15 +92,10 @@ class StopIT {
         try (var writers = new Writers(cluster.members(), 4)) {
             writers.awaitMore(300);
             writers.stop();
-            long told = System.nanoTime();
+            signal("TERM", cluster.members());
             for (MemberProcess member : cluster.members()) {
-                member.signal("TERM");
+                assertExitsInTime(member);
             }
-            for (MemberProcess member : cluster.members()) {
-                assertThat(member.awaitExit()).as("exit code").isZero();
-            }
-            System.out.printf("stopMillisOfAll=%d%n",
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - told));
             cluster.start();
             assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
         }
@@ -113,7 +116,7 @@ class StopIT {
             assertThat(next(events, 3)).containsExactly("PUT", "lasting", "first");
             assertThat(next(renewed, 1)).allMatch(line -> line.endsWith("TTL(15)"));
 
-            assertThat(asked.stop()).isZero();
+            assertStopsInTime(asked);
             cluster.awaitLeader();
             put("lasting", "second");
             assertThat(next(events, 3)).containsExactly("PUT", "lasting", "second");
@@ -125,6 +128,24 @@ class StopIT {
         }
         asked.start();
         cluster.awaitLeaderEverywhere();
+    }
+
+    private static void assertStopsInTime(MemberProcess member) throws Exception {
+        member.signal("TERM");
+        assertExitsInTime(member);
+    }
+
+    private static void assertExitsInTime(MemberProcess member) throws InterruptedException {
+        Duration waited = IdleTime.untilExit(member);
+        System.out.println("waitMillis=" + waited.toMillis());
+        assertThat(waited).as(member::lastLogged).isLessThanOrEqualTo(WAIT_MAX);
+        assertThat(member.awaitExit()).as("exit code").isZero();
+    }
+
+    private static void signal(String name, List<MemberProcess> members) throws Exception {
+        for (MemberProcess member : members) {
+            member.signal(name);
+        }
     }
 
     private Process begin(String... command) throws IOException {
