@@ -31,9 +31,11 @@ final class AuthRequests {
     private static final List<String> ROLES = List.of("r1", "r2", "r3");
 
     private final Draw draw;
+    private final Duel duel;
 
-    AuthRequests(Draw draw) {
+    AuthRequests(Draw draw, Duel duel) {
         this.draw = draw;
+        this.duel = duel;
     }
 
     /** The calls that enable authentication, with some refused attempts before. */
@@ -189,7 +191,7 @@ final class AuthRequests {
                 AuthRoleDeleteRequest.newBuilder().setRole(role).build());
     }
 
-    /* 3.4 accepts empty ranges, and may store two permissions for the same first key. */
+    /* Each key has one end: see KnownDifference.PERMISSIONS_OF_ONE_KEY. */
     private static ByteString endOf(ByteString key) {
         return switch (key.hashCode() & 3) {
             case 0 -> Draw.ZERO;
@@ -200,7 +202,9 @@ final class AuthRequests {
 
     private Call grantPermission() {
         ByteString key = draw.keyGiven();
-        ByteString end = endOf(key);
+        boolean isEmpty = !duel.expects(KnownDifference.PERMISSION_OF_NO_KEYS)
+                && !key.equals(Draw.ZERO) && draw.oneIn(10);
+        ByteString end = isEmpty ? key : endOf(key);
         Permission permission = Permission.newBuilder().setPermTypeValue(draw.below(3))
                 .setKey(key).setRangeEnd(end).build();
         return Call.of(AuthGrpc.getRoleGrantPermissionMethod(), AuthRoleGrantPermissionRequest

@@ -20,6 +20,7 @@ final class Duel {
     private static final int MISMATCHES_MAX = 20;
     private static final long TTL_SECONDS_APART_MAX = 60;
 
+    private final Counterpart counterpart;
     private final Server etcd;
     private final Server jangada;
     private final List<Call> asked = new ArrayList<>();
@@ -28,9 +29,15 @@ final class Duel {
     private long revision = 1;
     private long compacted;
 
-    Duel(Server etcd, Server jangada) {
+    Duel(Counterpart counterpart, Server etcd, Server jangada) {
+        this.counterpart = counterpart;
         this.etcd = etcd;
         this.jangada = jangada;
+    }
+
+    /** Whether the two servers are known to differ in that way. */
+    boolean expects(KnownDifference difference) {
+        return counterpart.has(difference);
     }
 
     Server etcd() {
@@ -97,7 +104,7 @@ final class Duel {
 
     private void judge(Call call, Answer expected, Answer actual) {
         for (KnownDifference difference : KnownDifference.values()) {
-            if (difference.covers(call, expected, actual)) {
+            if (expects(difference) && difference.covers(call, expected, actual)) {
                 known.merge(difference, 1, Integer::sum);
                 return;
             }

@@ -20,7 +20,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The cases in which etcd 3.4 and Jangada answer differently. docs/api.md contains the same table. Constants without texts also differ from
- * etcd 3.7; the documentation lists them with their reasons. Immutable.
+ * etcd 3.7; the documentation lists them with their reasons. Some differences would leave the servers in different states, so the test
+ * avoids those requests if its etcd has the difference. Immutable.
  */
 enum KnownDifference {
     /** A range with {@code keys_only}. */
@@ -133,9 +134,11 @@ enum KnownDifference {
      */
     DELETED_AND_PUT("Txn that deletes a key, then puts it with `ignore_value` or `ignore_lease`",
             "the server crashes", "`key not found`"),
-    /** A watch ID that is used again after a compaction ended its watch. The test does not do that. */
-    WATCH_ID_AFTER_COMPACTION("Watch with the ID of a watch that a compaction ended",
-            "refuses the ID", "accepts it"),
+    /**
+     * etcd keeps a watch that a compaction has ended until the client cancels it. Meanwhile it refuses the ID, and 3.7 ignores requests for
+     * progress. The test cancels such a watch at etcd alone.
+     */
+    WATCH_AFTER_COMPACTION,
     /** A malformed request by a user without permission: there are two reasons to refuse it. */
     MALFORMED_AND_DENIED {
         @Override
@@ -155,7 +158,7 @@ enum KnownDifference {
     private static final Set<String> MALFORMED = Set.of("etcdserver: key is not provided",
             "etcdserver: key not found", "etcdserver: value is provided",
             "etcdserver: lease is provided", "etcdserver: too many operations in txn request",
-            "etcdserver: duplicate key given in txn request");
+            "etcdserver: duplicate key given in txn request", "etcdserver: invalid sort option");
     private static final Set<String> DENIED = Set.of("etcdserver: user name is empty",
             "etcdserver: permission denied", "etcdserver: invalid auth token");
 
@@ -181,9 +184,14 @@ enum KnownDifference {
         return false;
     }
 
+    /** Whether etcd 3.7 differs from Jangada in this way too. */
+    boolean holdsFor37() {
+        return where.isEmpty();
+    }
+
     /** The row of the table in the documentation; empty if the answer of etcd 3.7 also differs. */
     String row() {
-        return where.isEmpty() ? "" : "| " + where + " | " + etcd + " | " + jangada + " |";
+        return holdsFor37() ? "" : "| " + where + " | " + etcd + " | " + jangada + " |";
     }
 
     private static boolean isDenied(Answer answer) {

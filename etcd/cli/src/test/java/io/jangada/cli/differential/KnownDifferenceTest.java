@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,26 @@ class KnownDifferenceTest {
         assertThat(KnownDifference.KEYS_ONLY_LEASE.covers(
                 Call.of(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance()),
                 answer(leased), answer(bare))).isFalse();
+    }
+
+    @Test
+    void theDifferencesOfOldEtcdExcuseNothingWithTheCurrentOne() {
+        Counterpart old = counterpart("etcd Version: 3.4.23\n").orElseThrow();
+        Counterpart current = counterpart("etcd Version: 3.7.1\n").orElseThrow();
+
+        assertThat(KnownDifference.values()).allMatch(old::has);
+        assertThat(current.has(KnownDifference.KEYS_ONLY_LEASE)).isFalse();
+        assertThat(current.has(KnownDifference.SORT_TIES)).isTrue();
+    }
+
+    @Test
+    void neitherAnotherVersionNorJangadaItselfIsACounterpart() {
+        assertThat(counterpart("etcd Version: 3.5.21\n")).isEmpty();
+        assertThat(counterpart("etcd Version: 3.7.1\nJangada Version: 1\n")).isEmpty();
+    }
+
+    private static Optional<Counterpart> counterpart(String version) {
+        return Counterpart.of(Path.of("etcd"), version);
     }
 
     private static Answer answer(KeyValue kv) {

@@ -6,12 +6,14 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 
-/** Generates ranges, puts and deletions with all their options. Unknown enum values are left out, because they crash 3.4. */
+/** Generates ranges, puts and deletions with all their options. */
 final class KvRequests {
     private final Draw draw;
+    private final Duel duel;
 
-    KvRequests(Draw draw) {
+    KvRequests(Draw draw, Duel duel) {
         this.draw = draw;
+        this.duel = duel;
     }
 
     Call rangeCall() {
@@ -35,6 +37,9 @@ final class KvRequests {
         }
         if (draw.oneIn(3)) {
             range.setSortOrderValue(draw.below(3)).setSortTargetValue(draw.below(5));
+        }
+        if (!duel.expects(KnownDifference.UNKNOWN_ENUMS) && draw.oneIn(100)) {
+            range.setSortOrderValue(draw.below(6)).setSortTargetValue(draw.below(10));
         }
         if (draw.oneIn(3)) {
             range.setMinModRevision(draw.bound()).setMaxModRevision(draw.bound())

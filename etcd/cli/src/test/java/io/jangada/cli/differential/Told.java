@@ -4,19 +4,23 @@ package io.jangada.cli.differential;
 import com.google.protobuf.Message;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.WatchCancelRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A watch stream at one server, with the received responses. Thread-safe through its monitor; gRPC's threads add responses. */
 final class Told implements StreamObserver<WatchResponse> {
     private final List<Message> answers = new ArrayList<>();
     private final Map<Long, List<Event>> events = new HashMap<>();
+    private final Set<Long> unrecorded = new HashSet<>();
     private final StreamObserver<WatchRequest> requests;
 
     Told(Server server, String caller) {
@@ -26,6 +30,13 @@ final class Told implements StreamObserver<WatchResponse> {
 
     void send(WatchRequest request) {
         requests.onNext(request);
+    }
+
+    /** Cancels a watch, and keeps the confirmation out of {@link #answers}. */
+    synchronized void cancelUnrecorded(long watcher) {
+        unrecorded.add(watcher);
+        send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher)).build());
     }
 
     /** All responses without events, normalized and in order. If the stream failed, the last one describes the error. */
@@ -44,6 +55,9 @@ final class Told implements StreamObserver<WatchResponse> {
 
     @Override
     public synchronized void onNext(WatchResponse response) {
+        if (response.getCanceled() && unrecorded.remove(response.getWatchId())) {
+            return;
+        }
         if (response.getEventsCount() == 0) {
             answers.add(Normal.of(response.getCreated() ? withoutRevision(response) : response));
         } else {

@@ -23,7 +23,9 @@ final class TxnRequests {
     }
 
     Call txnCall() {
-        return Call.of(KVGrpc.getTxnMethod(), survivable(draw.oneIn(200) ? large() : txn(0)));
+        TxnRequest txn = draw.oneIn(200) ? large() : txn(0);
+        return Call.of(KVGrpc.getTxnMethod(),
+                duel.expects(KnownDifference.DELETED_AND_PUT) ? survivable(txn) : txn);
     }
 
     /** Changes transactions that would crash 3.4: those that delete a key and then keep its value or lease. */

@@ -14,11 +14,9 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -40,7 +38,6 @@ final class Watchers {
     private final Told jangada;
     private final Map<Long, WatchCreateRequest> open = new HashMap<>();
     private final List<Long> unproved = new ArrayList<>();
-    private final Set<Long> ended = new HashSet<>();
     private final Map<Long, Integer> compared = new HashMap<>();
     private int answersCompared;
     private int expected;
@@ -109,8 +106,9 @@ final class Watchers {
         if (!one.equals(other)) {
             duel.mismatch("answers of a watch stream, " + expected + " expected\n  etcd    " + one
                     + "\n  jangada " + other);
+            duel.assertEqual(); // The later answers of the two streams would be out of step.
         }
-        answersCompared = Math.max(etcd.answers().size(), jangada.answers().size());
+        answersCompared += one.size();
         expected = answersCompared;
     }
 
@@ -147,7 +145,7 @@ final class Watchers {
         WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(draw.key())
                 .setRangeEnd(draw.rangeEnd()).setStartRevision(start()).setPrevKv(draw.oneIn(2));
         if (draw.oneIn(4)) {
-            create.setWatchId(free(draw.oneIn(3) ? 1 + draw.below(5) : 1 + draw.below(1_000)));
+            create.setWatchId(draw.oneIn(3) ? 1 + draw.below(5) : 1 + draw.below(1_000));
         }
         if (draw.oneIn(3)) {
             create.addFilters(FilterType.forNumber(draw.below(2)));
@@ -161,8 +159,11 @@ final class Watchers {
         WatchResponse answer = (WatchResponse) etcd.answers().get(before);
         expected += isGone && !answer.getCanceled() ? 2 : 1;
         compareAnswers();
-        if (isGone || answer.getCanceled()) {
-            ended.add(answer.getWatchId());
+        if (answer.getCanceled()) {
+            return;
+        }
+        if (isGone) { // See KnownDifference.WATCH_AFTER_COMPACTION.
+            etcd.cancelUnrecorded(answer.getWatchId());
             return;
         }
         open.put(answer.getWatchId(), create.build());
@@ -172,15 +173,10 @@ final class Watchers {
         }
     }
 
-    /* 3.4 does not accept the ID of a watch that ended with a compaction. */
-    private long free(long id) {
-        return ended.contains(id) ? 2_000 + draw.below(1_000_000) : id;
-    }
-
-    /* Never returns the compact revision: see KnownDifference.DELETED_AT_COMPACTION. */
     private long start() {
         long start = anyStart();
-        return start == duel.compacted() && start > 0 ? start + 1 : start;
+        return duel.expects(KnownDifference.DELETED_AT_COMPACTION)
+                && start == duel.compacted() && start > 0 ? start + 1 : start;
     }
 
     private long anyStart() {

@@ -29,10 +29,10 @@ final class Workload {
     Workload(Duel duel, long seed) {
         this.duel = duel;
         draw = new Draw(seed, duel);
-        kv = new KvRequests(draw);
+        kv = new KvRequests(draw, duel);
         txns = new TxnRequests(draw, kv, duel);
         leases = new LeaseRequests(draw);
-        auth = new AuthRequests(draw);
+        auth = new AuthRequests(draw, duel);
     }
 
     /** Sends {@code requests} requests without authentication, and watches the changes. Returns the number of events. */
@@ -111,7 +111,9 @@ final class Workload {
                 case 6 -> duel.ask(guardedTxn());
                 case 7 -> duel.ask(draw.oneIn(3)
                         ? leases.keepAlive().by(AuthRequests.ROOT)
-                        : leases.change().by(auth.user()));
+                        : leases.change().by(duel.expects(KnownDifference.LEASES_OF_NOBODY)
+                                ? auth.user()
+                                : auth.caller()));
                 case 8 -> duel.ask((draw.oneIn(2) ? hash(0) : leases.read()).by(auth.caller()));
                 default -> duel.askAll(Stream.generate(kv::rangeCall).limit(3)
                         .map(call -> withKeys(call).by(auth.caller())).toList());
@@ -125,9 +127,11 @@ final class Workload {
     private Call guardedTxn() {
         Call txn = withKeys(txns.txnCall());
         String text = txn.toString();
-        return txn.by(text.contains("request_txn") || text.contains(" lease: ")
-                ? AuthRequests.ROOT
-                : auth.caller());
+        boolean isUnchecked = (duel.expects(KnownDifference.NESTED_TXNS)
+                && text.contains("request_txn"))
+                || (duel.expects(KnownDifference.TXN_PUTS_WITH_LEASES)
+                        && text.contains(" lease: "));
+        return txn.by(isUnchecked ? AuthRequests.ROOT : auth.caller());
     }
 
     /* Replaces empty ranges by single keys: see KnownDifference.RANGES_OF_NO_KEYS. */
