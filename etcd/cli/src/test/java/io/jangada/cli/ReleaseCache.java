@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * that fails or is killed leaves no part of one. Several processes may share the cache, each with one thread.
  */
 final class ReleaseCache {
-    /** Where the script {@code jangada} of a checkout builds its distribution. */
+    /** Where the script {@code jangada} of a checkout builds its distribution, below the folder of the server's modules. */
     private static final String DISTRIBUTION = "cli/target/quick/dist";
     /** Ends a build that hangs. The first build on a machine also downloads the libraries. */
     private static final Duration COMMAND_TIME_MAX = Duration.ofMinutes(20);
@@ -71,7 +71,11 @@ final class ReleaseCache {
             throw new IOException("the build of release " + commit + " failed in " + sources
                     + ":\n" + Files.readString(log));
         }
-        Files.move(sources.resolve(DISTRIBUTION), distribution, StandardCopyOption.ATOMIC_MOVE);
+        // The first two releases have all modules at the top.
+        Path modules = Files.isDirectory(sources.resolve("etcd"))
+                ? sources.resolve("etcd")
+                : sources;
+        Files.move(modules.resolve(DISTRIBUTION), distribution, StandardCopyOption.ATOMIC_MOVE);
         Folders.delete(work);
     }
 

@@ -41,6 +41,13 @@ class ReleaseCacheTest {
     }
 
     @Test
+    void findsTheBuildOfAReleaseWithAllModulesAtTheTop() throws Exception {
+        String flat = commit("echo flat >$dist/built; mv etcd/cli .; rmdir etcd");
+
+        assertThat(cacheOf("clone").distribution(flat).resolve("built")).hasContent("flat");
+    }
+
+    @Test
     void aBuildThatFailsHalfwayLeavesNothingForTheNextOne() throws Exception {
         Path network = folder.resolve("network");
         String commit = commit("echo part >>$dist/built; [ -e '" + network
@@ -74,7 +81,7 @@ class ReleaseCacheTest {
     private String commit(String build) throws IOException {
         Path clone = folder.resolve("clone");
         Path script = Files.writeString(clone.resolve("jangada"),
-                "#!/bin/sh\ndist=cli/target/quick/dist\nmkdir -p $dist\n" + build + "\n");
+                "#!/bin/sh\ndist=etcd/cli/target/quick/dist\nmkdir -p $dist\n" + build + "\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         git(clone, "add", "jangada");
         git(clone, "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit",
