@@ -4,6 +4,7 @@ package io.jangada.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,24 +14,32 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** One test for each recorded trace. */
+/** Runs scripts against the core, and compares the output byte by byte. Each file is one test. */
 class ConformanceTest {
+
+    /** Our own scripts. Each begins with a comment that tells its story. */
     @TestFactory
-    Stream<DynamicTest> traces() throws IOException {
-        Path folder = ConformanceFolder.locate();
-        if (!Files.isDirectory(folder)) {
-            return Stream.of(DynamicTest.dynamicTest("no folder", () -> skip(folder)));
-        }
-        List<Path> files = ConformanceRunner.files(folder);
-        assertThat(files).as("traces in %s", folder).isNotEmpty();
-        return files.stream().map(file -> DynamicTest.dynamicTest(
-                folder.relativize(file).toString(), () -> passes(file)));
+    Stream<DynamicTest> scenarios() throws IOException {
+        return testsIn(Path.of("src/test/resources/scenarios"));
     }
 
-    private static void skip(Path folder) {
-        String why = "recorded traces not run: no folder " + folder;
-        System.out.println(why);
-        abort(why);
+    /** The test data of etcd's raft library, which are not in this repository. */
+    @TestFactory
+    Stream<DynamicTest> recordedTraces() throws IOException {
+        Path folder = Path.of(System.getProperty("conformance.dir", "../../../shared/conformance"))
+                .toAbsolutePath().normalize();
+        return Files.isDirectory(folder)
+                ? testsIn(folder)
+                : Stream.of(dynamicTest("all traces", () -> abort(
+                        "needs the test data of etcd-io/raft in " + folder
+                                + ", or -Dconformance.dir=FOLDER")));
+    }
+
+    private static Stream<DynamicTest> testsIn(Path folder) throws IOException {
+        List<Path> files = ConformanceRunner.files(folder);
+        assertThat(files).as("scripts in %s", folder).isNotEmpty();
+        return files.stream()
+                .map(file -> dynamicTest(folder.relativize(file).toString(), () -> passes(file)));
     }
 
     private static void passes(Path file) {
