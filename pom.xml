@@ -48,6 +48,7 @@
     <module>verification/proof</module>
     <module>verification/benchmarks</module>
     <module>verification/archtest</module>
+    <module>verification/archtest/skipped-tests</module>
   </modules>
 
   <properties>
@@ -732,6 +733,8 @@
               <skip>${release.skip}</skip>
               <!-- A comment need not repeat each parameter's name. -->
               <doclint>all,-missing</doclint>
+              <!-- Not API: docs/java-api.md. -->
+              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*</excludePackageNames>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
