@@ -1,20 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import io.jangada.mvcc.CompactedException;
-import io.jangada.mvcc.FutureRevisionException;
 import io.jangada.mvcc.KvHash;
-import io.jangada.mvcc.MvccStore;
-import io.jangada.mvcc.ReadView;
-import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.server.backup.RevisionBump;
-import io.jangada.server.backup.SnapshotFile;
-import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.restore.SnapshotHashing;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The hash of a snapshot's history, equal to the one that members report (etcd: HashKV). To compute it, the snapshot is loaded into a
@@ -32,34 +22,7 @@ public record SnapshotHash(long hash, long hashRevision, long compactRevision) {
      * @throws IOException if the file is refused or does not have that revision, or the disk fails
      */
     public static SnapshotHash of(Path snapshot, Path work, long revision) throws IOException {
-        try (SnapshotFile file = SnapshotFile.open(snapshot)) {
-            Path directory = Files.createTempDirectory(work, "jangada-hash");
-            try (MvccStore store = MvccStore
-                    .open(RocksBackend.open(directory.resolve("db"),
-                            Sizes.ofProcess().database()))) {
-                file.restore(store.importHistory(), RevisionBump.NONE);
-                try (ReadView view = store.view()) {
-                    KvHash hash = view.hashKv(revision);
-                    return new SnapshotHash(hash.hash(), hash.hashRevision(),
-                            hash.compactRevision());
-                }
-            } catch (FutureRevisionException refused) {
-                throw new IOException("mvcc: required revision is a future revision", refused);
-            } catch (CompactedException refused) {
-                throw new IOException("mvcc: required revision has been compacted", refused);
-            } finally {
-                delete(directory);
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        List<Path> paths;
-        try (Stream<Path> all = Files.walk(directory)) {
-            paths = all.toList();
-        }
-        for (Path path : paths.reversed()) {
-            Files.deleteIfExists(path);
-        }
+        KvHash hash = SnapshotHashing.hash(snapshot, work, revision);
+        return new SnapshotHash(hash.hash(), hash.hashRevision(), hash.compactRevision());
     }
 }

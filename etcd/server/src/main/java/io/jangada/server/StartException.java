@@ -1,17 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import io.jangada.server.config.ServerConfig;
-import io.jangada.server.error.internal.FileErrors;
-import java.nio.file.FileSystemException;
-import java.util.StringJoiner;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-
 /** A member could not start. The message is one line for the operator. */
 public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
-    private static final int CAUSES_MAX = 3;
 
     /** A refused start; {@code line} has the reason. */
     public StartException(String line) {
@@ -21,42 +13,5 @@ public final class StartException extends Exception {
     /** A refused start; {@code line} has the reason, and {@code cause} explains it. */
     public StartException(String line, Throwable cause) {
         super(line, cause);
-    }
-
-    /** The exception for {@code failure}: one line with its message and those of its causes. */
-    static StartException because(Throwable failure) {
-        return new StartException(FileErrors.denial(failure).orElseGet(() -> line(failure)),
-                failure);
-    }
-
-    /** The same for the member of {@code config}. If one of its files is denied, the remedy covers the whole directory. */
-    static StartException because(Throwable failure, ServerConfig config) {
-        return new StartException(FileErrors.denial(failure, config.dataDir(), config.walDir())
-                .orElseGet(() -> line(failure)), failure);
-    }
-
-    private static String line(Throwable failure) {
-        StringJoiner line = new StringJoiner(": ");
-        Throwable one = failure;
-        for (int depth = 0; one != null && depth < CAUSES_MAX; depth++) {
-            String message = message(one);
-            boolean isSaid = message != null && line.toString().contains(message);
-            if (!isSaid) {
-                line.add(message == null ? one.getClass().getSimpleName() : oneLine(message));
-            }
-            one = one.getCause();
-        }
-        return line.toString();
-    }
-
-    /* The message of a file system's exception may be only the name of the file. */
-    private static @Nullable String message(Throwable one) {
-        return one instanceof FileSystemException file && file.getReason() == null
-                ? file.getClass().getSimpleName() + ": " + file.getMessage()
-                : one.getMessage();
-    }
-
-    private static String oneLine(String message) {
-        return message.lines().map(String::strip).collect(Collectors.joining(" "));
     }
 }

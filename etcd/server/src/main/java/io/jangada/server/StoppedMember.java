@@ -1,115 +1,29 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import io.jangada.mvcc.MvccStore;
-import io.jangada.mvcc.ReadView;
-import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RoomListener;
-import io.jangada.raftnode.GroupExport;
-import io.jangada.raftnode.internal.StoppedHost;
-import io.jangada.server.apply.Applier;
-import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.apply.internal.UnknownVersionException;
-import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.EmptyState;
-import io.jangada.wal.WalIdentity;
-import io.jangada.wal.disk.DirectoryLock;
-import io.jangada.wal.disk.FileDisk;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.jangada.server.internal.directory.StoredMember;
+import io.jangada.server.internal.restore.MemberExport;
 import java.nio.file.Path;
 
 /**
  * Operations on a member that does not run. Its state can be saved after the cluster has lost its majority, when no client can log in. For
  * a command's thread, which it blocks.
- *
- * <p>The state on the disk is older than the log. {@link #export} applies the rest of the log, also the entries that this member does not
- * know to be committed, because clients may have seen them acknowledged. It does so on a {@link MemberCopy}. The member's own files do not
- * change, so it can still return to its cluster, which may replace those entries.
  */
 public final class StoppedMember {
     private StoppedMember() {}
 
     /**
-     * The end of a member's log. Of several survivors, the one with the highest term, and then the highest index, has every acknowledged
-     * write that any of them has (Raft thesis 3.6.1).
-     *
-     * @param term of the last entry
-     * @param index of the last entry
-     * @param uncommittedCount the number of writes and changes of members that the member did not know to be committed
-     */
-    public record LogEnd(long term, long index, long uncommittedCount) {}
-
-    /** Like {@link #export}, without its result. */
-    public static void save(ServerConfig config, Path file) throws StartException {
-        LogEnd unused = export(config, file);
-    }
-
-    /**
-     * Writes a snapshot file with the member's state and its whole log.
+     * Writes a snapshot file with the member's state and its whole log. That includes entries that this member does not know to be
+     * committed, because clients may have seen them acknowledged. The member's own files do not change.
      *
      * @param config of the member; only its directories are used
      * @param file an empty file. Its directory also takes the temporary files
      * @throws StartException if there is no member, it runs, its data is damaged or was about to be rebuilt from the other members, or the
      *     file cannot be written
      */
-    public static LogEnd export(ServerConfig config, Path file) throws StartException {
-        Path directory = member(config);
-        if (!Files.isDirectory(config.walDir())) {
-            throw new StartException("there is no write-ahead log in " + config.walDir()
-                    + ": --wal-dir says where it is");
-        }
-        DirectoryLock lock = lock(directory, config);
-        try (lock) {
-            if (Quarantine.isWanted(directory)) {
-                throw new StartException("the state in " + config.dataDir()
-                        + " is not reliable: the member was about to rebuild it from the others");
-            }
-            try (MemberCopy copy = MemberCopy.of(directory, file.toAbsolutePath());
-                    DataDirectory data = DataDirectory.open(copy.dataDir(),
-                            () -> DataDirectory.Identity.of(config))) {
-                return export(data.identity(), copy.member(), config.walDir(), file);
-            }
-        } catch (IOException | RuntimeException | LinkageError failed) {
-            throw StartException.because(failed, config);
-        }
-    }
-
-    private static DirectoryLock lock(Path directory, ServerConfig config) throws StartException {
-        try {
-            return DataDirectory.lock(directory, config.dataDir());
-        } catch (IOException failed) {
-            throw StartException.because(failed, config);
-        }
-    }
-
-    private static LogEnd export(DataDirectory.Identity identity, Path copy, Path walDirectory,
-            Path file) throws StartException, IOException {
-        RoomListener noWaiting = full -> {
-            if (full) {
-                throw new IllegalStateException("no room for temporary files beside " + file);
-            }
-        };
-        try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
-                Sizes.ofProcess().database(), ignored -> {}, noWaiting, Applier::check))) {
-            StoppedHost host = new StoppedHost(new FileDisk(),
-                    new WalIdentity(identity.clusterId(), identity.memberId()), walDirectory,
-                    copy.resolve("snap"));
-            EmptyState.begin(store, host.disk(), walDirectory, host.identity(), false);
-            GroupExport log = host.applyWholeLog(EtcdServer.GROUP,
-                    new Applier(store, EtcdServer.members(identity), new ApplyObserver() {}));
-            try (ReadView view = store.view()) {
-                if (Applier.applied(view).index() == 0) {
-                    throw new StartException("the member has no state yet");
-                }
-                SnapshotFile.write(view, file);
-            }
-            return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount());
-        } catch (UnknownVersionException unknown) {
-            throw new StartException(unknown.getMessage() + ": save another member", unknown);
-        }
+    public static void save(ServerConfig config, Path file) throws StartException {
+        MemberExport.LogEnd ignored = MemberExport.export(config, file);
     }
 
     /**
@@ -119,35 +33,6 @@ public final class StoppedMember {
      * @throws StartException if there is no member, it runs, or its state is damaged
      */
     public static void defragment(ServerConfig config) throws StartException {
-        Path directory = member(config);
-        try (DataDirectory data = DataDirectory.open(config.dataDir(),
-                () -> DataDirectory.Identity.of(config))) {
-            defragment(data.identity(), directory.resolve("db"));
-        } catch (IOException | RuntimeException | LinkageError failed) {
-            throw StartException.because(failed, config);
-        }
-    }
-
-    private static void defragment(DataDirectory.Identity identity, Path database)
-            throws IOException {
-        try (MvccStore store = MvccStore
-                .open(RocksBackend.open(database, Sizes.ofProcess().database(),
-                        ignored -> {}, ignored -> {}, Applier::check))) {
-            store.defragment();
-        } catch (RuntimeException failed) {
-            throw new IOException("the state of member " + Long.toHexString(identity.memberId())
-                    + ": " + failed.getMessage(), failed);
-        }
-    }
-
-    private static Path member(ServerConfig config) throws StartException {
-        try {
-            if (!DataDirectory.hasMember(config.dataDir())) {
-                throw new StartException("there is no member in " + config.dataDir());
-            }
-            return config.dataDir().resolve("member");
-        } catch (IOException unreadable) {
-            throw StartException.because(unreadable, config);
-        }
+        StoredMember.defragment(config);
     }
 }

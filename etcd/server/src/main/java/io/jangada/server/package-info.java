@@ -1,6 +1,6 @@
 /**
- * A member of an etcd cluster: its configuration, identity, start and end. The subpackages have the state machine, the gRPC services, the
- * HTTP side of the client port, leases and watches.
+ * A member of an etcd cluster in your process. {@link io.jangada.server.EtcdServer} starts and stops it. The other classes check, save and
+ * restore a member that does not run.
  */
 @NullMarked
 package io.jangada.server;

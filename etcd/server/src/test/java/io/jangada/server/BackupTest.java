@@ -41,6 +41,7 @@ import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.directory.DataDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.raft.model.Bytes;
+import io.jangada.server.internal.StartErrors;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
@@ -47,18 +48,18 @@ class DiskFailedExceptionTest {
 
     @Test
     void restartMayHelpAfterADiskFailureButNotAfterDamage() throws IOException {
-        assertThat(DiskFailedException.mayPass(StartException.because(failedForce()))).isTrue();
-        assertThat(DiskFailedException.mayPass(StartException.because(failed))).isTrue();
+        assertThat(DiskFailedException.mayPass(StartErrors.because(failedForce()))).isTrue();
+        assertThat(DiskFailedException.mayPass(StartErrors.because(failed))).isTrue();
         assertThat(DiskFailedException
-                .mayPass(StartException.because(new BackendException("open", failed)))).isTrue();
+                .mayPass(StartErrors.because(new BackendException("open", failed)))).isTrue();
 
         assertThat(DiskFailedException.mayPass(new StartException("it was removed"))).isFalse();
         assertThat(DiskFailedException.mayPass(
-                StartException.because(new CorruptBackendException("open", failed)))).isFalse();
+                StartErrors.because(new CorruptBackendException("open", failed)))).isFalse();
         MemoryDisk disk = new MemoryDisk();
         Wal.open(disk, LOG, WalConfig.DEFAULT, new WalIdentity(1, 2)).wal().close();
         assertThatThrownBy(() -> Wal.open(disk, LOG, WalConfig.DEFAULT, new WalIdentity(1, 3)))
                 .satisfies(other -> assertThat(
-                        DiskFailedException.mayPass(StartException.because(other))).isFalse());
+                        DiskFailedException.mayPass(StartErrors.because(other))).isFalse());
     }
 }

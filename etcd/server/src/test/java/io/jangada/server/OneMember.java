@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
+import io.jangada.server.member.LocalMember;
 import java.nio.file.Path;
 
 /** A cluster of one member in this process, on free ports, with a connection to it. */
@@ -45,6 +46,11 @@ public final class OneMember implements AutoCloseable {
                 .advertiseClientUrls("http://127.0.0.1:1").listenPeerUrls("http://127.0.0.1:0")
                 .initialAdvertisePeerUrls("http://127.0.0.1:2").heartbeatIntervalMillis(10)
                 .electionTimeoutMillis(5_000);
+    }
+
+    /** The parts behind {@code server}, for tests in other packages. */
+    public static LocalMember inside(EtcdServer server) {
+        return server.member().orElseThrow();
     }
 
     /** The connection to the client port. */

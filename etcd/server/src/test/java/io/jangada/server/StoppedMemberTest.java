@@ -32,7 +32,9 @@ import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.EmptyState;
+import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.directory.EmptyState;
+import io.jangada.server.internal.restore.MemberExport;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
@@ -94,10 +96,10 @@ class StoppedMemberTest {
         Map<Path, ByteString> before = files(data);
         Path file = Files.createFile(Files.createDirectory(folder.resolve("to")).resolve("file"));
 
-        StoppedMember.LogEnd log = StoppedMember.export(ServerConfig.builder("any", data).build(),
+        MemberExport.LogEnd log = MemberExport.export(ServerConfig.builder("any", data).build(),
                 file);
 
-        assertThat(log).isEqualTo(new StoppedMember.LogEnd(last.term(), last.index(), 2));
+        assertThat(log).isEqualTo(new MemberExport.LogEnd(last.term(), last.index(), 2));
         assertThat(files(data).equals(before)).as("the directory is unchanged").isTrue();
         assertThat(folder.resolve("to").toFile().list()).containsExactly("file");
         assertThat(restored(file, LAST)).isEqualTo(LAST);
@@ -115,7 +117,7 @@ class StoppedMemberTest {
         WalRecovery found = Wal.open(new FileDisk(), data.resolve("member/wal"), WalConfig.DEFAULT,
                 identity);
         try (Wal wal = found.wal()) {
-            WalRecovery.Group group = found.group(EtcdServer.GROUP).orElseThrow();
+            WalRecovery.Group group = found.group(DataDirectory.GROUP).orElseThrow();
             long term = group.hardState().term() + 1;
             long index = group.lastIndex();
             ConfChange removal = new ConfChange.V1(0,
@@ -124,7 +126,7 @@ class StoppedMemberTest {
             Command put = new Command(term, index + 3, Bytes.wrap(InternalRaftRequest.newBuilder()
                     .setPut(PutRequest.newBuilder().setKey(LAST).setValue(LAST)).build()
                     .toByteArray()));
-            wal.append(EtcdServer.GROUP, new HardState(term, 0, index), List.of(
+            wal.append(DataDirectory.GROUP, new HardState(term, 0, index), List.of(
                     new Entry(term, index + 1, EntryType.CONF_CHANGE,
                             ConfChangeCodec.encode(removal)),
                     new Entry(term, index + 2, EntryType.NORMAL, Bytes.EMPTY), put.entry()));
@@ -190,9 +192,9 @@ class StoppedMemberTest {
                 .wrap(InternalRaftRequest.newBuilder().setTxn(txn).build().toByteArray());
         try (Wal wal = Wal.open(new FileDisk(), data.resolve("member/wal"), WalConfig.DEFAULT,
                 new WalIdentity(identity.clusterId(), identity.memberId())).wal()) {
-            wal.mark(EtcdServer.GROUP, new SnapshotMark(new EntryId(1, 1),
+            wal.mark(DataDirectory.GROUP, new SnapshotMark(new EntryId(1, 1),
                     ConfState.ofVoters(List.of(identity.memberId()))));
-            wal.append(EtcdServer.GROUP, new HardState(2, 0, 2),
+            wal.append(DataDirectory.GROUP, new HardState(2, 0, 2),
                     List.of(new Command(2, 2, command).entry()));
             wal.force();
         }

@@ -10,19 +10,31 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
+import io.jangada.server.StartException;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may depend on whom, where Maven's arrows, which are transitive, say too little. */
 class ArrowsTest {
+    private static final Path ROOT = Path.of("../..");
+    private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");
+    private static final Pattern IMPORT = Pattern
+            .compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
 
     /** A module's package, and the packages of ours that it may know, separated by blanks. */
     @ParameterizedTest
@@ -60,34 +72,88 @@ class ArrowsTest {
                 .check(House.CLASSES);
     }
 
-    /** The public package of raftnode wires the packages below it, which use its values: {@link #partsOfRaftnodeUseOnlyThoseBelow}. */
+    /** A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. */
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.jangada.(**)").should().beFreeOfCycles()
                 .ignoreDependency(resideInAPackage("io.jangada.raftnode"),
-                        resideInAPackage("io.jangada.raftnode.*"))
+                        resideInAPackage("io.jangada.raftnode.*.."))
+                .ignoreDependency(resideInAPackage("io.jangada.server.."),
+                        belongToAnyOf(StartException.class))
                 .check(House.CLASSES);
     }
 
-    /** From the ground up. None of them knows the classes that wire them. */
-    @Test
-    void partsOfRaftnodeUseOnlyThoseBelow() {
-        List<String> parts = List.of("loops", "trace", "entries", "membership", "host", "storage",
-                "snapshots",
-                "group",
-                "leadership",
-                "recovery", "gossip", "apply", "log", "reads", "sessions", "messages", "internal");
-        for (int i = 0; i < parts.size(); i++) {
-            String[] above = parts.subList(i + 1, parts.size()).stream()
-                    .map(part -> "io.jangada.raftnode." + part).toArray(String[]::new);
-            noClasses().that().resideInAPackage("io.jangada.raftnode." + parts.get(i)).should()
-                    .dependOnClassesThat(resideInAnyPackage(above).or(belongToAnyOf(RaftHost.class,
-                            RaftHostBuilder.class, RaftNode.class, Membership.class,
-                            Session.class)))
-                    .check(House.CLASSES);
+    @ParameterizedTest
+    @ValueSource(strings = {"raftnode", "server"})
+    void architecturePageListsEveryPackageOnce(String module) throws IOException {
+        assertThat(table(module)).as("the packages of %s in ARCHITECTURE.md", module)
+                .containsExactlyInAnyOrderElementsOf(
+                        House.CLASSES.that(resideInAPackage("io.jangada." + module + ".*.."))
+                                .stream().map(JavaClass::getPackageName).distinct().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raftnode", "server"})
+    void packagesUseOnlyThoseAboveThemInTheTable(String module) throws IOException {
+        List<String> table = table(module);
+
+        assertThat(House.CLASSES.stream().filter(type -> table.contains(type.getPackageName()))
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
+                .map(Dependency::getDescription))
+                .as("uses of a package that ARCHITECTURE.md lists further down").isEmpty();
+    }
+
+    /** The compiler copies constants, so only the sources show an import that is needed for nothing else. */
+    @ParameterizedTest
+    @CsvSource({"library, raftnode", "etcd, server"})
+    void packagesImportOnlyThoseAboveThemInTheTable(String folder, String module)
+            throws IOException {
+        List<String> table = table(module);
+        Path sources = ROOT.resolve(folder).resolve(module).resolve("src/main/java");
+        for (String name : table) {
+            List<String> below = table.subList(table.indexOf(name) + 1, table.size());
+            try (DirectoryStream<Path> files = Files
+                    .newDirectoryStream(sources.resolve(name.replace('.', '/')), "*.java")) {
+                for (Path file : files) {
+                    assertThat(IMPORT.matcher(Files.readString(file)).results()
+                            .map(found -> found.group(1)).filter(below::contains))
+                            .as("imports of %s that ARCHITECTURE.md lists further down", file)
+                            .isEmpty();
+                }
+            }
         }
-        assertThat(House.CLASSES.that(resideInAPackage("io.jangada.raftnode.*"))).isNotEmpty()
-                .allMatch(one -> parts.contains(one.getPackageName()
-                        .substring("io.jangada.raftnode.".length())));
+    }
+
+    @Test
+    void partsOfRaftnodeDoNotUseTheClassesThatWireThem() {
+        noClasses().that().resideInAPackage("io.jangada.raftnode.*..").should()
+                .dependOnClassesThat(belongToAnyOf(RaftHost.class, RaftHostBuilder.class,
+                        RaftNode.class, Membership.class, Session.class))
+                .check(House.CLASSES);
+    }
+
+    @Test
+    void partsOfServerUseOnlyStartExceptionOfItsFirstPackage() {
+        noClasses().that().resideInAPackage("io.jangada.server.*..").should()
+                .dependOnClassesThat(resideInAPackage("io.jangada.server")
+                        .and(DescribedPredicate.not(belongToAnyOf(StartException.class))))
+                .check(House.CLASSES);
+        classes().that().belongToAnyOf(StartException.class).should()
+                .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
+    }
+
+    /** The full names of the packages in the table of {@code module}, from its top. */
+    private static List<String> table(String module) throws IOException {
+        return Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")).stream()
+                .dropWhile(line -> !line.startsWith("| package of `" + module + "` |")).skip(2)
+                .takeWhile(line -> line.startsWith("|"))
+                .flatMap(line -> NAME.matcher(line.split("\\|", -1)[1]).results())
+                .map(name -> "io.jangada." + module + "." + name.group(1)).toList();
+    }
+
+    /** The place of the package of {@code type}; -1 if {@code table} does not have it. */
+    private static int row(List<String> table, JavaClass type) {
+        return table.indexOf(type.getPackageName());
     }
 }

@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.server.EtcdRollback;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.restore.EtcdRollback;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -7,11 +7,11 @@ import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.server.StartException;
-import io.jangada.server.StoppedMember;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.restore.MemberExport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +52,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         try {
             if (!dataDir.isEmpty()) {
                 ServerConfig config = stopped();
-                StoppedMember.LogEnd log = save(file, part -> StoppedMember.export(config, part));
+                MemberExport.LogEnd log = save(file, part -> MemberExport.export(config, part));
                 System.out.println("Snapshot saved at " + file);
                 System.out.println("The log ends at term " + log.term() + ", index " + log.index());
                 System.out.println("Writes kept that the member did not know to be committed: "

@@ -8,6 +8,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.internal.lifecycle.StartRehearsal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -48,7 +49,7 @@ final class AddressChecks {
     private List<Finding> joining() {
         try {
             var unusedExpiry = preflight.peerCertificate();
-            preflight.checkJoining();
+            new StartRehearsal(preflight.config()).checkJoining();
             return List.of(Finding.ok("cluster", "nobody refuses this member"));
         } catch (IOException | CertificateException unusable) {
             return List.of(); // The check of the certificates reports it, and nobody would answer.

@@ -12,6 +12,7 @@ import io.jangada.server.config.TlsSide;
 import io.jangada.server.config.TracingConfig;
 import io.jangada.server.error.internal.FileErrors;
 import io.jangada.server.internal.health.CertificateRule;
+import io.jangada.server.internal.lifecycle.StartRehearsal;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Instant;
@@ -86,9 +87,11 @@ public final class StartChecks {
         }
         try {
             if (forces) {
-                preflight.checkForcing();
+                new StartRehearsal(preflight.config()).checkForcing();
             }
-            found.addAll(Findings.or(preflight.checkData().stream().map(StartChecks::loss).toList(),
+            found.addAll(Findings.or(
+                    new StartRehearsal(preflight.config()).checkData().stream()
+                            .map(StartChecks::loss).toList(),
                     Finding.ok("data", config.dataDir() + (isFirstStart
                             ? " has no member yet"
                             : " has a member, which will ignore the --initial-... flags"))));

@@ -2,6 +2,7 @@
 package io.jangada.server.apply;
 
 import io.jangada.mvcc.KeyValue;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 
 /**
@@ -14,7 +15,7 @@ public final class Allowance {
      * The limit for one log entry while it is applied, however much memory the members have. All members must refuse the same entries: to
      * change the limit, raise {@link Applier#VERSION}.
      */
-    public static final long ENTRY_BYTES_MAX = 256L << 20;
+    public static final long ENTRY_BYTES_MAX = EntryMemory.BYTES_MAX;
     /** The estimated overhead of a key-value besides its bytes: objects, and its place in the answer. */
     static final int KEY_VALUE_BYTES = 1_000;
     /** The estimated overhead of a deletion besides the key: objects, two rows and an event. */

@@ -9,7 +9,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.FirstVersion;
+import io.jangada.server.internal.duties.FirstVersion;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.function.IntSupplier;

@@ -20,7 +20,7 @@ import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.Revocation;
+import io.jangada.server.internal.admission.Revocation;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;

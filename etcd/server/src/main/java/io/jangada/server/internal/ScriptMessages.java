@@ -18,14 +18,12 @@ public final class ScriptMessages {
     public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScriptMessages.class);
-    /** A message's logger is part of its line. */
-    private static final Logger SERVER = LoggerFactory.getLogger("io.jangada.server.EtcdServer");
 
     private ScriptMessages() {}
 
     /** The member serves and votes. etcd's end-to-end tests wait for this ({@code EtcdServerReadyLines}). */
     public static void ready() {
-        SERVER.info("ready to serve client requests");
+        Loggers.SERVER.info("ready to serve client requests");
     }
 
     /** A peer has admitted this member. Bitnami keeps the data. */

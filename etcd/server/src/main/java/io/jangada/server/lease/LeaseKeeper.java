@@ -15,7 +15,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.internal.RevocationAdmission;
+import io.jangada.server.internal.admission.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;

@@ -19,32 +19,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A member with the real state machine, in virtual time. It is the only voter. */
-final class OneVoter {
-    final VirtualMember virtual = new VirtualMember();
-    final MvccStore store = MvccStore.open(new MemoryBackend());
-    final LocalMember member;
+public final class OneVoter {
+    public final VirtualMember virtual = new VirtualMember();
+    public final MvccStore store = MvccStore.open(new MemoryBackend());
+    public final LocalMember member;
 
-    OneVoter(int version, ApplyObserver observer) throws Exception {
+    public OneVoter(int version, ApplyObserver observer) throws Exception {
         AppliedLog.begin(store, version);
         member = virtual.start(store, new Applier(store, List.of(AppliedLog.member(1)), observer));
         settle();
     }
 
     /** Proposes {@code request} without waiting. */
-    void propose(InternalRaftRequest.Builder request) {
+    public void propose(InternalRaftRequest.Builder request) {
         var ignored = member.node().propose(bytes(request));
     }
 
-    void apply(InternalRaftRequest.Builder request) {
+    public void apply(InternalRaftRequest.Builder request) {
         CompletableFuture<?> applied = member.node().propose(bytes(request));
         assertThat(virtual.loops().runUntil(applied::isDone, Duration.ofSeconds(1))).isTrue();
     }
 
-    void settle() {
+    public void settle() {
         virtual.loops().runFor(Duration.ofSeconds(5));
     }
 
-    <T> T read(Function<ReadView, T> read) {
+    public <T> T read(Function<ReadView, T> read) {
         try (ReadView view = store.view()) {
             return read.apply(view);
         }

@@ -4,7 +4,7 @@ package io.jangada.server.internal.health;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
-import io.jangada.server.internal.QuotaGrace;
+import io.jangada.server.internal.duties.QuotaGrace;
 import io.jangada.server.member.LocalMember;
 import java.io.File;
 import java.io.IOException;

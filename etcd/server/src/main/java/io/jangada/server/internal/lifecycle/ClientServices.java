@@ -1,0 +1,161 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.jangada.mvcc.WatchHub;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.auth.Passwords;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.auth.internal.ConsoleCertificate;
+import io.jangada.server.backup.SnapshotStreams;
+import io.jangada.server.calls.internal.LazyMember;
+import io.jangada.server.calls.internal.ReaderGuard;
+import io.jangada.server.calls.internal.ResumingClients;
+import io.jangada.server.concurrency.ElectionService;
+import io.jangada.server.concurrency.LockService;
+import io.jangada.server.concurrency.QueueAccess;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.TlsConfig;
+import io.jangada.server.corruption.CorruptionChecker;
+import io.jangada.server.grpc.ApiVersionGuard;
+import io.jangada.server.grpc.AuthService;
+import io.jangada.server.grpc.Authentication;
+import io.jangada.server.grpc.ClusterService;
+import io.jangada.server.grpc.CorruptGuard;
+import io.jangada.server.grpc.HealthService;
+import io.jangada.server.grpc.KvService;
+import io.jangada.server.grpc.LeaderGuard;
+import io.jangada.server.grpc.LearnerGuard;
+import io.jangada.server.grpc.LeaseService;
+import io.jangada.server.grpc.LongRanges;
+import io.jangada.server.grpc.MaintenanceService;
+import io.jangada.server.grpc.Quota;
+import io.jangada.server.grpc.RateGuard;
+import io.jangada.server.grpc.ResponseBudget;
+import io.jangada.server.grpc.SlowRequests;
+import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.leader.LeaderCalls;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.trace.Sampler;
+import io.jangada.server.trace.Timelines;
+import io.jangada.server.trace.Traces;
+import io.jangada.server.watch.WatchService;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/** The services that clients can call on a member, and the interceptors that check each call. The starting thread creates them. */
+final class ClientServices implements AutoCloseable {
+    private final List<BindableService> services;
+    private final List<ServerInterceptor> guards;
+    private final AccessGuard access;
+    private final Passwords passwords;
+    private final SnapshotStreams snapshots;
+    private final WatchService watch;
+    private final LongRanges ranges;
+
+    /**
+     * The objects that a member's services share.
+     *
+     * @param member the member that is served
+     * @param auth users and roles
+     * @param tokens authenticate the callers
+     * @param leader answers questions that only the leader can answer
+     * @param corrupt stops a member with a CORRUPT alarm from serving
+     * @param answers the long answers on their way to the client ports
+     * @param budget limits the memory for answers
+     * @param corruption has the hashes of compacted history
+     * @param peers asks the other members
+     * @param traces the timelines of requests
+     * @param timelines makes them
+     * @param sampler chooses calls for distributed tracing
+     * @param reports tells the member's judgement of its health
+     * @param lazy learns of readers
+     */
+    record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
+            CorruptGuard corrupt, LongAnswers answers, ResponseBudget budget,
+            CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
+            Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
+
+    /** The services of a member. {@code hub} runs on the watch loop. */
+    ClientServices(Parts parts, WatchHub hub, ServerThreads threads) {
+        Clock clock = threads.clock();
+        LocalMember member = parts.member();
+        AuthStore auth = parts.auth();
+        ServerConfig config = member.config();
+        passwords = new Passwords(config.auth().bcryptCost(), clock::nanos);
+        snapshots = new SnapshotStreams(member, parts.answers());
+        Authentication authentication = new Authentication(member, auth, passwords,
+                parts.tokens());
+        Quota quota = new Quota(member);
+        LeaseService lease = new LeaseService(member, quota, new SecureRandom(),
+                parts.leader());
+        ranges = new LongRanges(member, parts.answers());
+        access = new AccessGuard(auth, member.store(), parts.tokens(),
+                member::readIndex,
+                config.tls().users() == TlsConfig.CertificateUse.USER
+                        ? call -> CertificateUser.of(call).or(ConsoleCertificate::current)
+                        : call -> Optional.empty());
+        KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
+        EventLoop watches = new RequestLoop(threads.watchLoop());
+        watch = new WatchService(member, hub, watches, access, parts.answers());
+        auth.onChange(watch::lookAgain);
+        auth.onChange(() -> threads.serverLoop().execute(access::lookAgain));
+        QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);
+        services = List.of(kv, lease, watch,
+                new AuthService(member, auth, passwords, authentication),
+                new LockService(queues), new ElectionService(queues),
+                new ClusterService(member, InstantSource.system(), parts.leader()),
+                new MaintenanceService(member, snapshots,
+                        parts.corruption()::hashBeforeCompaction),
+                new HealthService(member), new TraceService(parts.traces(), access),
+                parts.reports(),
+                ProtoReflectionServiceV1.newInstance());
+        parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
+        guards = List.of(new RateGuard(config.limits(), clock::nanos),
+                new ReaderGuard(parts.lazy()::read), access,
+                parts.budget(), parts.corrupt(),
+                new LearnerGuard(member::isLearner),
+                new ApiVersionGuard(), new ResumingClients(),
+                new LeaderGuard(threads.requestLoop(), () -> member.status().leader() != 0,
+                        Duration.ofMillis(config.electionTimeoutMillis())),
+                new SlowRequests(config.limits().warningRequestDuration(), clock::nanos,
+                        parts.timelines(), parts.sampler()));
+    }
+
+    List<BindableService> services() {
+        return services;
+    }
+
+    /** The interceptors for each call; the last one comes first. */
+    List<ServerInterceptor> guards() {
+        return guards;
+    }
+
+    /** Knows the users of calls. */
+    AccessGuard access() {
+        return access;
+    }
+
+    /** The number of open watch streams. Any thread. */
+    int watchStreamCount() {
+        return watch.streamCount();
+    }
+
+    @Override
+    public void close() {
+        snapshots.close();
+        ranges.close();
+        passwords.close();
+    }
+}

@@ -1,0 +1,143 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.raftnode.EventLoop;
+import io.jangada.server.StartException;
+import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.ScriptMessages;
+import io.jangada.server.internal.StartErrors;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+
+/**
+ * The end of a member. A member ends once, for the first reason that occurs; {@link #stopped} reports that reason. Thread-safe.
+ */
+final class Ending {
+    private static final Logger LOGGER = Loggers.SERVER;
+    private static final long REMOVED_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private enum State {
+        RUNNING, STOPPED, FAILED, TO_REBUILD
+    }
+
+    private final String name;
+    private final StopExceptions exceptions;
+    private final Runnable release;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
+
+    /**
+     * The end of a running member.
+     *
+     * @param name of the member
+     * @param release frees everything that the member uses; runs on its own thread
+     */
+    Ending(String name, StopExceptions exceptions, Runnable release) {
+        this.name = name;
+        this.exceptions = exceptions;
+        this.release = release;
+    }
+
+    /** The member serves clients now. */
+    void served() {
+        ready.complete(null);
+    }
+
+    /** Completes when the member is ready; exceptionally if it stops before. */
+    CompletableFuture<Void> ready() {
+        return ready.copy();
+    }
+
+    /** Completes when everything is released; exceptionally if the member has failed. */
+    CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
+    /** Whether the member stopped so that the next start rebuilds it. */
+    boolean isForARebuild() {
+        return state.get() == State.TO_REBUILD;
+    }
+
+    /** Stops the member, so that the next start rebuilds it. */
+    void rebuild(RebuildReason reason) {
+        leave(State.TO_REBUILD, exceptions.rebuildNeeded().apply(reason));
+    }
+
+    /** Stops the member for a reason outside this process, such as a failed disk. */
+    void leave(Exception why) {
+        leave(State.FAILED, why);
+    }
+
+    private void leave(State end, Exception why) {
+        if (begins(end)) {
+            LOGGER.error("member stops: {}", why.getMessage());
+            end(why);
+        }
+    }
+
+    /** Stops the member after a failure (law 5). The failed loop is one of the parts that are released, so another thread releases them. */
+    void failed(Throwable failure) {
+        Optional<? extends Exception> disk = exceptions.diskFailed().apply(failure);
+        if (disk.isPresent()) {
+            leave(disk.get());
+            return;
+        }
+        if (begins(State.FAILED)) {
+            LOGGER.error("member stopped by an unexpected failure", failure);
+            end(failure);
+        } else {
+            LOGGER.debug("a loop failed while the member was stopping", failure);
+        }
+    }
+
+    /**
+     * Stops this member, whose ID is {@code member}, because it was removed. It waits a moment on {@code loop}, so that open answers still
+     * go out and the other members learn of the removal.
+     */
+    void removed(long member, EventLoop loop) {
+        if (begins(State.STOPPED)) {
+            String line = StartErrors.removedLine(member);
+            ScriptMessages.removed(member);
+            LOGGER.warn("{}; it stops", line);
+            ready.completeExceptionally(new StartException(line));
+            loop.schedule(() -> releaseThen(() -> stopped.complete(null)), REMOVED_DELAY_NANOS);
+        }
+    }
+
+    /**
+     * The member was asked to stop. Its loops may still run tasks whose parts are already closed. Such failures are ignored from now on.
+     */
+    void closing() {
+        if (begins(State.STOPPED)) {
+            ready.completeExceptionally(
+                    new StartException("the member was stopped before it served clients"));
+        }
+    }
+
+    /** Everything is released. */
+    void closed() {
+        if (state.get() == State.STOPPED) {
+            stopped.complete(null);
+        }
+    }
+
+    private boolean begins(State end) {
+        return state.compareAndSet(State.RUNNING, end);
+    }
+
+    private void end(Throwable why) {
+        ready.completeExceptionally(why);
+        releaseThen(() -> stopped.completeExceptionally(why));
+    }
+
+    private void releaseThen(Runnable then) {
+        Thread.ofPlatform().name("stop-" + name).start(() -> {
+            release.run();
+            then.run();
+        });
+    }
+}

@@ -1,0 +1,66 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.network.HostPort;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupLimits;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.InitialClusterState;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerUrl;
+import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.directory.Quarantine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Translates a member's flags into the settings of its Raft group. */
+final class GroupSettings {
+    /** The maximum length of an entry beyond its request: it also has the user. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
+    private GroupSettings() {}
+
+    /**
+     * Returns the settings. A member that rebuilds its state always joins, whatever its flags say.
+     *
+     * @param peerUrls the URLs of the members, by their IDs
+     * @throws StartException if one of the URLs is malformed
+     */
+    static GroupConfig of(ServerConfig config, Map<Long, List<String>> peerUrls,
+            Quarantine.Step rebuild) throws StartException {
+        GroupStart start = rebuild == Quarantine.Step.NONE
+                && config.initialClusterState() == InitialClusterState.NEW
+                        ? GroupStart.NEW
+                        : GroupStart.JOIN;
+        return GroupConfig.builder(DataDirectory.GROUP, start, members(peerUrls))
+                .tick(Duration.ofMillis(config.heartbeatIntervalMillis()))
+                .electionTimeoutTicks(config.electionTicks())
+                .snapshotCount(config.snapshotCount())
+                .catchUpEntries(config.snapshotCatchUpEntries())
+                .limits(GroupLimits.DEFAULT.withProposalBytesMax(
+                        Math.clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
+                                GroupLimits.DEFAULT.proposalBytesMax(), Integer.MAX_VALUE)))
+                .proposalTimeout(config.requestTimeout()).preVote(config.preVote()).build();
+    }
+
+    private static List<Member> members(Map<Long, List<String>> peerUrls) throws StartException {
+        List<Member> members = new ArrayList<>();
+        for (var member : peerUrls.entrySet()) {
+            List<HostPort> addresses = new ArrayList<>();
+            for (String url : member.getValue()) {
+                try {
+                    addresses.add(ServerUrl.parse("identity", url).address());
+                } catch (ConfigException malformed) {
+                    throw new StartException(String.valueOf(malformed.getMessage()), malformed);
+                }
+            }
+            members.add(new Member(member.getKey(), addresses));
+        }
+        return members;
+    }
+}

@@ -1,0 +1,63 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.network.tls.TlsContexts;
+import io.jangada.server.StartException;
+import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerUrl;
+import io.jangada.server.console.Console;
+import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.grpc.ResponseBudget;
+import io.jangada.server.http.HttpSite;
+import io.jangada.server.http.LocalChannel;
+import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.ports.ClientPorts;
+import io.jangada.server.internal.ports.Listening;
+import io.jangada.server.metrics.ServerMetrics;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Optional;
+
+/**
+ * The first step of a start: the client ports, and the parts that answer there. Calls wait until {@link Serving} opens the registry. The
+ * ports come first, so that a member whose port is in use writes no data. For the starting thread.
+ */
+record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Console console,
+        LongAnswers answers, ResponseBudget budget) {
+
+    /** Opens the client ports, and checks that the peer ports are free. */
+    static OpenPorts open(SharedParts shared) throws StartException, IOException {
+        ServerConfig config = shared.config();
+        config.tlsNotes().forEach(Loggers.SERVER::warn);
+        TlsContexts tls = shared.tls().clients().orElse(null);
+        checkPeerPorts(config);
+
+        ServerMetrics metrics = shared.metrics();
+        GatedRegistry registry = new GatedRegistry();
+        Console console = new Console(config.http(), metrics);
+        LongAnswers answers = new LongAnswers(new SecureRandom(), metrics::sent);
+        ResponseBudget budget = new ResponseBudget(config.limits().responseBytesMax());
+        HttpSite site = new HttpSite(config, shared.member(), metrics::text,
+                new LocalChannel(registry, metrics.grpc(), budget), metrics::healthTold,
+                Optional.of(console).filter(Console::isOn));
+        ClientPorts clients = shared.teardown().own(new ClientPorts(config,
+                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls));
+        clients.open();
+        shared.teardown().beginWith(clients::leave);
+        return new OpenPorts(clients, registry, site, console, answers, budget);
+    }
+
+    private static void checkPeerPorts(ServerConfig config) throws StartException {
+        for (ServerUrl url : config.listenPeerUrls()) {
+            try {
+                Listening at = Listening.at(url);
+                at.clear();
+                at.check();
+            } catch (IOException busy) {
+                throw new StartException("cannot listen on peer URL " + url + ": "
+                        + busy.getMessage(), busy);
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.mvcc.backend.CorruptBackendException;
+import io.jangada.raftnode.LeftBehindException;
+import io.jangada.server.apply.internal.UnknownVersionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a member cannot continue with its state. Immutable.
+ *
+ * @param what continues a sentence that begins with the member's ID
+ */
+public record RebuildReason(long memberId, String what, @Nullable Throwable cause) {
+
+    private static final String OTHERS = ": start it again, and the other members rebuild it";
+
+    /** The line for the operator. */
+    public String message() {
+        return "member " + Long.toHexString(memberId) + what;
+    }
+
+    /** The hash of {@code memberId} differs from the other members', and the member is configured to be rebuilt. */
+    static RebuildReason differs(long memberId) {
+        return new RebuildReason(memberId,
+                " has different data than the other members" + OTHERS,
+                null);
+    }
+
+    /** {@code memberId} started alone with an empty or old directory, while the other members continued, as {@code found} reports. */
+    static RebuildReason leftBehind(long memberId, LeftBehindException found) {
+        return new RebuildReason(memberId,
+                " was left behind by the other members, since its data"
+                        + " directory was emptied, or is an older copy" + OTHERS,
+                found);
+    }
+
+    /** {@code memberId} began with an empty state, and cannot apply its log as the others did, as {@code found} reports. */
+    static RebuildReason needsSnapshot(long memberId, UnknownVersionException found) {
+        return new RebuildReason(memberId,
+                " needs a snapshot (" + found.getMessage() + ")" + OTHERS, found);
+    }
+
+    /** {@code memberId} cannot read its state, for the reason in {@code found}. */
+    static RebuildReason unreadable(long memberId, CorruptBackendException found) {
+        return new RebuildReason(memberId,
+                " cannot read its state (" + found.getMessage() + ")" + OTHERS, found);
+    }
+
+    /** The disk of {@code memberId} was full. It has room again, but the database does not recover. */
+    static RebuildReason stuck(long memberId) {
+        return new RebuildReason(memberId, " has room on its disk again, but its database"
+                + " does not recover: start it again, and it continues from its log", null);
+    }
+}

@@ -1,0 +1,157 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.network.Network;
+import io.jangada.network.tcp.TcpOptions;
+import io.jangada.server.StartException;
+import io.jangada.server.auth.JwtTokens;
+import io.jangada.server.auth.SimpleTokens;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.config.AuthConfig;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerOptions;
+import io.jangada.server.internal.StartErrors;
+import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.ports.ClientPorts;
+import io.jangada.server.internal.restore.EtcdImport;
+import io.jangada.server.lease.LeaseKeeper;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.trace.Sampler;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a member, from its start to its stop. Each step of the start gives what it opens to the {@link Teardown}. So a stop, a failure
+ * and a start that fails halfway all close it in the same order. {@code EtcdServer} describes what callers may expect. Thread-safe.
+ */
+public final class RunningServer implements AutoCloseable {
+    /** How long a member that was asked to stop waits for its files. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+    /** The same for a member that stops by itself: nobody waits for it, but its owner will start it again. */
+    private static final Duration END_MAX = Duration.ofMinutes(1);
+
+    private final ServerConfig config;
+    private final Ending ending;
+    private final SharedParts shared;
+    private final LeaseKeeper leases;
+    /** The starting thread writes it once; any thread reads it. */
+    private volatile @Nullable ClientPorts clientPorts;
+
+    /** Makes the member's threads. Call {@link #start} next, once. */
+    public RunningServer(ServerConfig config, ServerOptions options, StopExceptions exceptions) {
+        this.config = config;
+        ending = new Ending(config.name(), exceptions, () -> release(END_MAX));
+        shared = SharedParts.of(config, options, ending);
+        leases = new LeaseKeeper(shared.threads().serverLoop(), shared.threads().clock(),
+                options.leaseCheckpointInterval());
+    }
+
+    /**
+     * Starts the member. Blocks while it reads the disk, but does not wait for a leader.
+     *
+     * @param wires wraps the network to the peers
+     * @param sampler chooses calls for distributed tracing
+     * @throws StartException if the member cannot start; everything is released then
+     */
+    public void start(UnaryOperator<Network> wires, Sampler sampler) throws StartException {
+        try {
+            if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {
+                config.checkFirstStart();
+            }
+            takeSteps(wires, sampler);
+        } catch (StartException refused) {
+            giveUp(refused);
+        } catch (ConfigException | IOException | RuntimeException | LinkageError failed) {
+            giveUp(StartErrors.because(failed, config));
+        }
+    }
+
+    private void takeSteps(UnaryOperator<Network> wires, Sampler sampler)
+            throws StartException, IOException {
+        OpenPorts ports = OpenPorts.open(shared);
+        clientPorts = ports.clients();
+        TcpOptions peerOptions = shared.tls().peers();
+        Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
+        OpenData data = new OpenData(shared, peerOptions, wires);
+        StartedGroup group = StartedGroup.start(shared, data, leases);
+        ClientServices.Parts parts = new ServiceWiring(shared, ports, group).wire(tokens, sampler);
+        new Serving(shared, ports, group, parts).start();
+    }
+
+    private Tokens tokens() throws StartException {
+        return switch (config.auth().token()) {
+            case AuthConfig.Jwt jwt -> {
+                try {
+                    yield JwtTokens.open(jwt, InstantSource.system());
+                } catch (ConfigException unusable) {
+                    throw new StartException(String.valueOf(unusable.getMessage()), unusable);
+                }
+            }
+            case AuthConfig.Simple ignored -> {
+                SimpleTokens simple = new SimpleTokens(config.auth().simpleTtl(),
+                        shared.threads().clock()::nanos, shared.member()::applied,
+                        new SecureRandom());
+                shared.auth().observe(simple);
+                yield simple;
+            }
+        };
+    }
+
+    /* While the member applies old entries again, it may find that it must be rebuilt. The caller learns that from stopped(), as if it were
+     * found a moment later. */
+    private void giveUp(StartException why) throws StartException {
+        release(CLOSE_MAX);
+        if (!ending.isForARebuild()) {
+            throw why;
+        }
+    }
+
+    /** Completes when the member is ready; exceptionally if it stops before. */
+    public CompletableFuture<Void> ready() {
+        return ending.ready();
+    }
+
+    /** Completes when everything is released; exceptionally if the member has failed. */
+    public CompletableFuture<Void> stopped() {
+        return ending.stopped();
+    }
+
+    /** The client ports, once {@link #start} has returned. */
+    public ClientPorts clientPorts() {
+        return Objects.requireNonNull(clientPorts);
+    }
+
+    /** The member that is served; empty before its group has started. */
+    public Optional<LocalMember> member() {
+        return shared.member().get();
+    }
+
+    /** Lets the leases expire earlier by {@code span}, if this member leads. */
+    public void advanceLeases(Duration span) {
+        leases.advance(span);
+    }
+
+    /** Stops the member after {@code failure}. Does not wait. */
+    public void failed(Throwable failure) {
+        ending.failed(failure);
+    }
+
+    @Override
+    public void close() {
+        ending.closing();
+        release(CLOSE_MAX);
+        ending.closed();
+    }
+
+    private void release(Duration max) {
+        shared.teardown().run(max);
+    }
+}

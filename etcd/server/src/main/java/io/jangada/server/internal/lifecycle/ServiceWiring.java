@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.raftnode.Answerer;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.calls.internal.LazyMember;
+import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.console.Console;
+import io.jangada.server.internal.health.Checkup;
+import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.leader.LeaderCalls;
+import io.jangada.server.leader.LeaderDesk;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.trace.Sampler;
+import io.jangada.server.trace.Timelines;
+import io.jangada.server.trace.Traces;
+import java.security.SecureRandom;
+
+/** The fourth step of a start: the answers to other members' questions, and the parts of the clients' services. For the starting thread. */
+record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
+
+    /** Lets the member answer its peers, and returns what the services for clients share. */
+    ClientServices.Parts wire(Tokens tokens, Sampler sampler) {
+        LocalMember member = group.member();
+        RaftHost host = group.data().host();
+        EventLoop loop = shared.threads().requestLoop();
+        Console console = ports.console();
+        ReportService reports = judgeHealth();
+        LeaderDesk desk = new LeaderDesk(member, group.leases(),
+                new ClusterChanges(member, host.network()::isConnected));
+        Traces traces = new Traces();
+        Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
+                shared.threads().clock(), new SecureRandom());
+        LazyMember lazy = new LazyMember(member.node(), loop);
+        Answerer answerer = timelines.answerer(console.attach(member, host.network(), desk));
+        host.answerWith((from, question, reply) -> {
+            var unusedEnd = lazy.read(); // The console and traces show what this member does.
+            answerer.answer(from, question, reply);
+        });
+        console.show(traces);
+        return new ClientServices.Parts(member, shared.auth(), tokens,
+                new LeaderCalls(member, desk, host::ask), shared.corruptGuard(), ports.answers(),
+                ports.budget(), group.corruption(), host::ask, traces, timelines, sampler, reports,
+                lazy);
+    }
+
+    /* The metrics, the console and the doctor all show this one judgement. */
+    private ReportService judgeHealth() {
+        Checkup checkup = Checkup.start(group.member(), group.data().host(), shared.tls().opened(),
+                shared.threads().background());
+        ReportService reports = new ReportService(checkup, () -> shared.auth().state().enabled());
+        shared.metrics().attachHealth(() -> checkup.latest().gauges());
+        ports.console().showHealth(() -> checkup.latest().json());
+        ports.site().showFindings(reports::forAnyone);
+        return reports;
+    }
+}

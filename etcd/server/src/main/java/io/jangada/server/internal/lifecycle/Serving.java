@@ -1,0 +1,85 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.raftnode.EventLoop;
+import io.jangada.server.apply.internal.EntryMemory;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.http.WarmUp;
+import io.jangada.server.internal.Readiness;
+import io.jangada.server.internal.ScriptMessages;
+import io.jangada.server.internal.duties.Publisher;
+import java.time.Duration;
+
+/**
+ * The last step of a start: the member catches up, lets clients in, publishes its attributes, and becomes ready once it votes. The starting
+ * thread begins this, and the server loop continues it.
+ */
+record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
+        ClientServices.Parts parts) {
+
+    private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
+
+    /** Begins, and does not wait for the other members. */
+    void start() {
+        if (group.member().node().status().confState().voters().size() != 1) {
+            WarmUp.run(); // Meanwhile, the member finds a leader. A single member does not wait for that.
+        }
+        if (shared.config().corruption().initialCheck()) {
+            group.corruption().checkInitially(group.member(), this::checked);
+        } else {
+            serve();
+        }
+    }
+
+    private void checked(boolean isSound) {
+        if (isSound) {
+            serve();
+        } else {
+            group.data().repair().refused();
+        }
+    }
+
+    private void serve() {
+        ClientServices services = shared.teardown()
+                .own(new ClientServices(parts, group.hub(), shared.threads()));
+        shared.metrics().attach(group.hub(), services::watchStreamCount);
+        shared.metrics().attach(services.services());
+        openOnceCaughtUp(services);
+    }
+
+    /* Before that, the state is older than what clients have already seen. It may lack users, or even this member's own entry. And
+     * proposals from this time might be applied by a snapshot, and then nobody answers them. */
+    private void openOnceCaughtUp(ClientServices services) {
+        EventLoop loop = shared.threads().serverLoop();
+        Runnable again = () -> loop.schedule(() -> openWithoutLeader(services), RETRY_NANOS);
+        Runnable caughtUp = () -> group.firstVersion().await(() -> open(services), again);
+        group.member().readIndex(() -> loop.execute(caughtUp), refusal -> {
+            if (refusal != EtcdError.STOPPED) {
+                again.run();
+            }
+        });
+    }
+
+    /* Without a leader, there may be nothing newer to wait for. But a member that has never served has nothing to show. */
+    private void openWithoutLeader(ClientServices services) {
+        if (group.member().status().leader() == 0 && group.member().hasPublished()) {
+            open(services);
+        } else {
+            openOnceCaughtUp(services);
+        }
+    }
+
+    private void open(ClientServices services) {
+        ports.registry().open(services.services(), services.guards());
+        ports.console().serve(services.access(), parts.peers());
+        new Publisher(group.member(), EntryMemory.ofProcess(), this::published).start();
+    }
+
+    private void published() {
+        ports.clients().logServing();
+        Readiness.await(group.member(), () -> {
+            ScriptMessages.ready();
+            shared.ending().served();
+        });
+    }
+}

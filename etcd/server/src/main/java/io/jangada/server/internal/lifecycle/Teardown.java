@@ -1,0 +1,92 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle;
+
+import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.server.internal.Loggers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Closes what a start has opened, however far it came. First the member accepts no more clients. Then its parts close, the last one first.
+ * Then its threads end. Thread-safe: one lock, held while it closes.
+ */
+final class Teardown {
+    private static final Logger LOGGER = Loggers.SERVER;
+
+    private final ServerThreads threads;
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private boolean closed;
+    /* The starting thread writes these two; the stopping thread reads them. */
+    private volatile Runnable firstStep = () -> {};
+    private volatile @Nullable RocksBackend database;
+
+    Teardown(ServerThreads threads) {
+        this.threads = threads;
+    }
+
+    /**
+     * Returns {@code part}, which the next {@link #run} closes.
+     *
+     * @throws IllegalStateException if the member has stopped meanwhile; the start must then end, and call {@link #run} again
+     */
+    synchronized <T extends AutoCloseable> T own(T part) {
+        opened.add(part);
+        if (closed) {
+            throw new IllegalStateException("the member failed while it was starting");
+        }
+        return part;
+    }
+
+    /** Runs {@code step} before any part closes. */
+    void beginWith(Runnable step) {
+        firstStep = step;
+    }
+
+    /** Lets {@link #run} wait until the last read has left {@code open}. */
+    void waitFor(RocksBackend open) {
+        database = open;
+    }
+
+    /**
+     * Closes everything, and waits for the database until {@code max} has passed. The caller may then delete the directory, or start the
+     * member again. The wait is needed because the thread that ends the last read closes the database, and writes files while it does.
+     */
+    void run(Duration max) {
+        long begunNanos = threads.clock().nanos();
+        closeParts();
+        long leftMillis = max.minusNanos(threads.clock().nanos() - begunNanos).toMillis();
+        RocksBackend open = database;
+        try {
+            if (open != null && !open.awaitReleased(leftMillis)) {
+                LOGGER.warn("reads of the state have not ended: this process cannot open it again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void closeParts() {
+        if (closed) {
+            closeOwned(); // The starting thread may have opened more parts in the meantime.
+            return;
+        }
+        closed = true;
+        firstStep.run();
+        closeOwned();
+        threads.close();
+    }
+
+    private void closeOwned() {
+        for (AutoCloseable one : opened.reversed()) {
+            try {
+                one.close();
+            } catch (Exception failed) {
+                LOGGER.warn("closing failed", failed);
+            }
+        }
+        opened.clear();
+    }
+}

@@ -1,0 +1,221 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.ports;
+
+import io.grpc.Server;
+import io.grpc.ServerStreamTracer;
+import io.grpc.netty.NettyServerBuilder;
+import io.jangada.network.HostPort;
+import io.jangada.network.tls.TlsContexts;
+import io.jangada.server.StartException;
+import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.config.ClientLimits;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerUrl;
+import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.http.ClientPortNegotiator;
+import io.jangada.server.http.ConnectionLimit;
+import io.jangada.server.http.HeaderMemory;
+import io.jangada.server.http.HttpListener;
+import io.jangada.server.http.HttpPipeline;
+import io.jangada.server.http.HttpSite;
+import io.jangada.server.internal.Loggers;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The ports for clients: gRPC ports, which also serve HTTP unless {@code --listen-client-http-urls} is set, and HTTP ports. They accept
+ * connections as soon as they are open; the registry decides what is served by then. One thread opens and closes them.
+ */
+public final class ClientPorts implements AutoCloseable {
+    /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
+    private static final int OVERHEAD_BYTES = 512 << 10;
+    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
+    private static final int METADATA_BYTES_MAX = 16 << 20;
+
+    private static final Logger LOGGER = Loggers.named("ClientPorts");
+
+    private final ServerConfig config;
+    private final EventLoopGroup netty;
+    private final GatedRegistry registry;
+    private final ServerStreamTracer.Factory metrics;
+    private final HttpSite site;
+    private final @Nullable TlsContexts tls;
+    private final List<Server> servers = new ArrayList<>();
+    private final List<Listening> listening = new ArrayList<>();
+    private final List<HttpListener> listeners = new ArrayList<>();
+    private final List<InetSocketAddress> clientAddresses = new ArrayList<>();
+    private final Descriptors descriptors;
+    private final ConnectionLimit connections;
+    private final HeaderMemory headers = new HeaderMemory();
+    private final LongAnswers answers;
+
+    /**
+     * Closed ports.
+     *
+     * @param site serves HTTP; these ports close it
+     * @param answers the long answers that the services announce
+     * @param tls for {@code https} URLs
+     */
+    public ClientPorts(ServerConfig config, EventLoopGroup netty, GatedRegistry registry,
+            ServerStreamTracer.Factory metrics, HttpSite site, LongAnswers answers,
+            @Nullable TlsContexts tls) {
+        this.config = config;
+        this.answers = answers;
+        this.netty = netty;
+        this.registry = registry;
+        this.metrics = metrics;
+        this.site = site;
+        this.tls = tls;
+        this.descriptors = Descriptors.ofProcess();
+        this.connections = new ConnectionLimit(
+                Math.min(descriptors.forClients(), config.limits().connectionsMax()));
+    }
+
+    /**
+     * Opens all ports.
+     *
+     * @throws StartException if a port is in use or cannot be bound; ports that are already open stay open until {@link #close}
+     */
+    public void open() throws StartException {
+        for (ServerUrl url : config.listenClientUrls()) {
+            if (!url.isTls() && config.sharesItsPort(url)) {
+                continue;
+            }
+            Listening at = Listening.at(url);
+            Server server = serverAt(url, at);
+            try {
+                at.clear();
+                server.start();
+            } catch (IOException busy) {
+                throw new StartException("cannot listen on client URL " + url + ": "
+                        + BindReason.of(busy), busy);
+            }
+            listening.add(at);
+            servers.add(server);
+            if (!url.isSocket()) {
+                clientAddresses
+                        .add(new InetSocketAddress(url.hostPort().host(), server.getPort()));
+            }
+        }
+        openHttp("--listen-client-http-urls", config.http().listenClientHttpUrls(),
+                connections, site.clients());
+        // Metrics have their own connection limit: operators need them most when clients use up all connections.
+        openHttp("--listen-metrics-urls", config.http().listenMetricsUrls(),
+                new ConnectionLimit(descriptors.forMetrics()), site.metricsOnly());
+    }
+
+    /** Logs where clients can connect, and whether the limit on open files reduces their connections. */
+    public void logServing() {
+        for (ServerUrl url : config.listenClientUrls()) {
+            LOGGER.info("serving client traffic {} address={}",
+                    url.isTls() ? "securely" : "without TLS", url);
+        }
+        int possible = descriptors.forClients();
+        int wanted = config.limits().connectionsMax();
+        if (possible < wanted) {
+            LOGGER.info("clients may have {} connections, not {}: the process may open {} files",
+                    possible, wanted, descriptors.max());
+        }
+    }
+
+    /** The addresses of the gRPC ports, with the port numbers that were bound. */
+    public List<InetSocketAddress> clientAddresses() {
+        return List.copyOf(clientAddresses);
+    }
+
+    /**
+     * The addresses of the ports that serve only HTTP, with the port numbers that were bound: first those for clients, then those for
+     * metrics.
+     */
+    public List<InetSocketAddress> httpAddresses() {
+        return listeners.stream().map(HttpListener::address)
+                .filter(InetSocketAddress.class::isInstance)
+                .map(InetSocketAddress.class::cast).toList();
+    }
+
+    private void openHttp(String flag, List<ServerUrl> urls, ConnectionLimit limit,
+            HttpPipeline pipeline)
+            throws StartException {
+        for (ServerUrl url : urls) {
+            Listening at = Listening.at(url);
+            TlsContexts encrypted = url.isTls() ? tls : null;
+            try {
+                at.clear();
+                listeners.add(encrypted == null
+                        ? HttpListener.bind(netty, at.channel(), at.address(), limit, pipeline)
+                        : HttpListener.bind(netty, at.channel(), at.address(), limit, pipeline,
+                                encrypted));
+                listening.add(at);
+            } catch (IOException busy) {
+                throw new StartException("cannot listen on " + flag + " " + url + ": "
+                        + BindReason.of(busy), busy);
+            }
+        }
+    }
+
+    static InetSocketAddress address(HostPort at) {
+        return new InetSocketAddress(at.host(), at.port());
+    }
+
+    private Server serverAt(ServerUrl url, Listening at) {
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(at.address())
+                .bossEventLoopGroup(netty).workerEventLoopGroup(netty).channelType(at.channel())
+                .directExecutor().fallbackHandlerRegistry(registry).addStreamTracerFactory(metrics)
+                .maxInboundMessageSize(config.maxRequestBytes() + OVERHEAD_BYTES)
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .maxConcurrentCallsPerConnection(config.maxConcurrentStreams())
+                .permitKeepAliveTime(config.grpcKeepaliveMinTime().toMillis(),
+                        TimeUnit.MILLISECONDS)
+                .permitKeepAliveWithoutCalls(true).protocolNegotiator(negotiator(url));
+        if (!config.grpcKeepaliveInterval().isZero()) {
+            builder.keepAliveTime(config.grpcKeepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
+                    .keepAliveTimeout(config.grpcKeepaliveTimeout().isZero()
+                            ? Long.MAX_VALUE
+                            : config.grpcKeepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        }
+        if (url.isSocket()) { // Has no such option, of which Netty would warn at each connection.
+            builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
+        }
+        if (config.limits().streamResetsMax() > 0) {
+            builder.maxRstFramesPerWindow(config.limits().streamResetsMax(),
+                    ClientLimits.RESETS_SECONDS);
+        }
+        return builder.build();
+    }
+
+    private ClientPortNegotiator negotiator(ServerUrl url) {
+        ClientPortNegotiator negotiator = ClientPortNegotiator.grpc(connections,
+                config.maxConcurrentStreams(), config.limits().stallTimeout(), answers,
+                registry).withHeaders(headers);
+        if (config.http().listenClientHttpUrls().isEmpty()) {
+            negotiator = negotiator.withHttp(site.clients());
+        }
+        if (!url.isTls() || tls == null) {
+            return negotiator;
+        }
+        return config.sharesItsPort(url)
+                ? negotiator.withOptionalTls(tls)
+                : negotiator.withTls(tls);
+    }
+
+    /** Accepts no new clients. Connected clients are asked to reconnect elsewhere, with the next answer. */
+    public void leave() {
+        connections.leave();
+    }
+
+    @Override
+    public void close() {
+        site.close();
+        listeners.reversed().forEach(HttpListener::close);
+        connections.cutOff();
+        servers.reversed().forEach(Server::shutdownNow);
+        listening.forEach(Listening::forget);
+    }
+}

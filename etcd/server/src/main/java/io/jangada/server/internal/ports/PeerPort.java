@@ -1,0 +1,49 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.ports;
+
+import io.jangada.network.internal.LoggedReasons;
+import io.jangada.network.internal.PeerHooks;
+import io.jangada.server.internal.ScriptMessages;
+import io.jangada.server.member.LocalMember;
+import io.netty.channel.ChannelHandler;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Gives the peer port the answers and log messages that tools for etcd expect. Thread-safe. */
+public final class PeerPort implements PeerHooks {
+    private final long self;
+    private final Supplier<Optional<LocalMember>> member;
+    private final LoggedReasons mismatches = new LoggedReasons(InstantSource.system());
+
+    /** For the member with the ID {@code self}. {@code member} is empty while it starts. */
+    public PeerPort(long self, Supplier<Optional<LocalMember>> member) {
+        this.self = self;
+        this.member = member;
+    }
+
+    @Override
+    public Optional<ChannelHandler> http(Consumer<String> refused) {
+        return Optional.of(new PeerRequest(member, refused));
+    }
+
+    @Override
+    public void established(long peer) {
+        ScriptMessages.established(self, peer);
+    }
+
+    @Override
+    public void mistakenFor(long peer, long wanted) {
+        if (mismatches.add("member " + wanted)) {
+            ScriptMessages.memberIdMismatch(self, peer, wanted);
+        }
+    }
+
+    @Override
+    public void foundOtherCluster(long peer) {
+        if (mismatches.add("cluster of " + peer)) {
+            ScriptMessages.clusterIdMismatch(self, peer);
+        }
+    }
+}
