@@ -13,12 +13,11 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Elections among members that were cut off, that lag, or that leases protect: groups B and C. */
+/** Elections among members that were cut off, that lag, or that hold leases. */
 final class DisruptionTest {
     private static RaftConfig.Builder preVote(RaftConfig.Builder options) {
         return options.preVote(true);
@@ -49,8 +48,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("B8 without pre-vote a member that lags deposes the leader and loses")
-    void b8DuelingCandidates() {
+    void withoutPreVoteALaggingCandidateDeposesTheLeaderAndLoses() {
         TestNetwork network = TestNetwork.of(3);
         network.cut(1, 3);
         network.campaign(1);
@@ -66,8 +64,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("B24 a pre-candidate of a lower term does not prevent an election")
-    void b24SmallerTermCompletesElection() {
+    void preCandidateOfALowerTermDoesNotPreventAnElection() {
         TestNetwork network = atTermOne(DisruptionTest::preVote);
         network.isolate(3);
         network.campaign(1);
@@ -84,8 +81,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("B26 members that know a lost leader elect another")
-    void b26ElectionWithLeases() {
+    void followersWithLeasesReplaceAnIsolatedLeader() {
         TestNetwork network = atTermOne(options -> options.preVote(true).checkQuorum(true));
         network.campaign(1);
         network.isolate(1);
@@ -94,10 +90,8 @@ final class DisruptionTest {
         assertThat(network.raft(3).leader()).isEqualTo(1);
         network.campaign(3);
         network.campaign(2);
-        assertThat(network.raft(2).roleName() == RoleName.LEADER
-                || network.raft(3).roleName() == RoleName.FOLLOWER)
-                .as("2 %s, 3 %s", network.raft(2).roleName(), network.raft(3).roleName())
-                .isTrue();
+        assertThat(network.raft(2).roleName()).isEqualTo(RoleName.LEADER);
+        assertThat(network.raft(3).leader()).isEqualTo(2);
     }
 
     /** Leader 1 and follower 2 at term 2; 3 campaigned alone up to term 4, then got pre-vote. */
@@ -119,8 +113,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("B29 a stuck pre-candidate of a higher term is freed by the leader's stepping down")
-    void b29StuckPreCandidateIsFreed() {
+    void leaderStepsDownForAStuckPreCandidateOfAHigherTerm() {
         TestNetwork network = migratedToPreVote();
         for (int i = 0; i < 2; i++) {
             network.campaign(3);
@@ -133,8 +126,7 @@ final class DisruptionTest {
 
     @ParameterizedTest(name = "old kind {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("B30 a change that is committed but not applied blocks campaigns")
-    void b30UnappliedChangeBlocksCampaign(boolean oldKind) {
+    void committedChangeBlocksCampaignsUntilItIsApplied(boolean oldKind) {
         var remove = new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 2);
         ConfChange change = oldKind
                 ? new ConfChange.V1(0, remove, Bytes.EMPTY)
@@ -163,8 +155,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("C4 votes are free at the start, and once leases are over")
-    void c4ElectionWithCheckQuorum() {
+    void checkQuorumAllowsElectionsAtTheStartAndAfterLeasesExpire() {
         TestNetwork network = TestNetwork.of(3, DisruptionTest::checkQuorum);
         network.campaign(1);
         assertRoles(network, RoleName.LEADER, RoleName.FOLLOWER, RoleName.FOLLOWER);
@@ -178,8 +169,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("C7 a follower that timed out deposes the leader when it hears from it")
-    void c7DisruptiveFollower() {
+    void timedOutFollowerDeposesTheLeaderByAnsweringItsHeartbeat() {
         TestNetwork network = atTermOne(DisruptionTest::checkQuorum);
         network.campaign(1);
         assertTerms(network, 2, 2, 2);
@@ -197,8 +187,7 @@ final class DisruptionTest {
     }
 
     @Test
-    @DisplayName("C9 a new peer counts as active at the first check of the quorum")
-    void c9NewPeerCountsAsActive() {
+    void newPeerCountsAsActiveAtTheFirstQuorumCheck() {
         TestNode leader = TestNode.of(1, DisruptionTest::checkQuorum, 1).leader();
         leader.tick(9);
         leader.apply(ConfChangeType.ADD_NODE, 2);

@@ -8,22 +8,21 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Elections, votes and check-quorum: groups B and C, and Q1 to Q3. */
+/** Elections, votes and check-quorum. */
 final class ElectionTest {
 
     @ParameterizedTest(name = "{0} nodes, silent {1}, pre-vote {2}: {3}")
     @CsvSource({"3,'',false,LEADER", "3,3,false,LEADER", "3,2 3,false,CANDIDATE",
         "4,2 3,false,CANDIDATE", "5,2 3,false,LEADER", "3,'',true,LEADER", "3,3,true,LEADER",
         "3,2 3,true,PRE_CANDIDATE", "4,2 3,true,PRE_CANDIDATE", "5,2 3,true,LEADER"})
-    @DisplayName("B1 a majority elects")
-    void b1MajorityElects(int size, String silent, boolean preVote, RoleName role) {
+    void candidateWinsOnlyIfAMajorityAnswers(int size, String silent, boolean preVote,
+            RoleName role) {
         TestNetwork network = TestNetwork.of(size, options -> options.preVote(preVote));
         for (String id : silent.isEmpty() ? new String[0] : silent.split(" ", -1)) {
             network.silence(Long.parseLong(id));
@@ -35,8 +34,7 @@ final class ElectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("B1 a majority with longer logs refuses")
-    void b1LongerLogsRefuse(boolean preVote) {
+    void majorityWithLongerLogsRejectsTheCandidate(boolean preVote) {
         UnaryOperator<RaftConfig.Builder> options = builder -> builder.preVote(preVote);
         long[] voters = {1, 2, 3, 4, 5};
         var saved = new HardState(1, 0, 0);
@@ -52,8 +50,7 @@ final class ElectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("B5 each that campaigns wins")
-    void b5LeadersCycle(boolean preVote) {
+    void membersThatCampaignInTurnEachBecomeLeader(boolean preVote) {
         TestNetwork network = TestNetwork.of(3, options -> options.preVote(preVote));
         for (long campaigner = 1; campaigner <= 3; campaigner++) {
             network.campaign(campaigner);
@@ -66,8 +63,7 @@ final class ElectionTest {
 
     @ParameterizedTest
     @EnumSource(RoleName.class)
-    @DisplayName("B7 every role votes in a higher term; a pre-vote changes nothing")
-    void b7VotesFromAnyRole(RoleName role) {
+    void everyRoleVotesInAHigherTermButAPreVoteChangesNoState(RoleName role) {
         for (VoteKind kind : VoteKind.values()) {
             TestNode node = TestNode.of(1, 1, 2, 3);
             switch (role) {
@@ -101,8 +97,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("B9 a node that was cut off does not disturb with pre-vote")
-    void b9PreVoteProtectsLeader() {
+    void withPreVoteALaggingMemberDoesNotDeposeTheLeader() {
         TestNetwork network = TestNetwork.of(3, options -> options.preVote(true));
         network.cut(1, 3);
         network.campaign(1);
@@ -120,8 +115,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("B11 a single voter elects itself")
-    void b11SingleVoter() {
+    void singleVoterElectsItself() {
         for (boolean preVote : new boolean[]{false, true}) {
             TestNetwork network = TestNetwork.of(1, options -> options.preVote(preVote));
             network.campaign(1);
@@ -131,8 +125,7 @@ final class ElectionTest {
 
     @ParameterizedTest(name = "elapsed {0}: {1}")
     @CsvSource({"5,0", "10,0.1", "13,0.4", "15,0.6", "18,0.9", "20,1"})
-    @DisplayName("B12 timeouts are drawn from [T, 2T)")
-    void b12TimeoutsAreUniform(int elapsed, double probability) {
+    void timeoutsAreUniformBetweenOnceAndTwiceTheBase(int elapsed, double probability) {
         TestNode node = TestNode.of(1, 1, 2, 3);
         int reached = 0;
         for (int i = 0; i < 10_000; i++) {
@@ -143,8 +136,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("B18 an own vote that comes late is not counted")
-    void b18LateOwnVote() {
+    void ownVoteIsNotCountedAfterTheCandidateStepsDown() {
         TestNode node = TestNode.of(1, 1, 2, 3);
         node.campaign();
         node.raft.step(new Message.Heartbeat(2, 1, 1, 0, 0));
@@ -154,8 +146,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("B21 B22 only voters campaign, and are listed in order")
-    void b21OnlyVotersCampaign() {
+    void onlyVotersMayCampaign() {
         assertThat(TestNode.of(1, 1).raft.isPromotable()).isTrue();
         assertThat(TestNode.of(1, 3, 2, 1).raft.isPromotable()).isTrue();
         assertThat(TestNode.of(1, 3, 2, 1).raft.tracker().voterIds()).containsExactly(1, 2, 3);
@@ -164,8 +155,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("B23 a leader does not campaign")
-    void b23LeaderStays() {
+    void leaderIgnoresARequestToCampaign() {
         TestNetwork network = TestNetwork.of(3);
         network.campaign(1);
         network.campaign(1);
@@ -175,8 +165,7 @@ final class ElectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("C1 C2 a leader steps down when it hears from no quorum")
-    void c1LeaderNeedsQuorum(boolean answered) {
+    void leaderStepsDownUnlessAQuorumAnswers(boolean answered) {
         TestNode node = TestNode.of(1,
                 options -> options.checkQuorum(true).electionTimeoutTicks(5), 1, 2, 3).leader();
         for (int i = 0; i < 6; i++) {
@@ -190,8 +179,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("C5 a stuck candidate is freed by the leader's stepping down")
-    void c5StuckCandidateIsFreed() {
+    void leaderStepsDownForAStuckCandidateOfAHigherTerm() {
         TestNetwork network = TestNetwork.of(3, options -> options.checkQuorum(true));
         for (long id = 1; id <= 3; id++) {
             network.raft(id).election().setRandomizedTimeoutTicks((int) (10 + id));
@@ -212,8 +200,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("Q1 who knows the leader of a term votes for nobody else in it")
-    void q1KnownLeaderGetsNoRival() {
+    void followerRefusesVotesInATermWhoseLeaderItKnows() {
         TestNode node = TestNode.of(1, 1, 2, 3);
         node.raft.step(new Message.AppendRequest(2, 1, 1, EntryId.ZERO, List.of(), 0));
         node.messages();
@@ -227,8 +214,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("Q2 the lease lasts for the base timeout, not the drawn one")
-    void q2LeaseIsBaseTimeout() {
+    void leaseLastsForTheBaseTimeoutNotTheRandomizedOne() {
         TestNode node = TestNode
                 .of(1, options -> options.checkQuorum(true).electionTimeoutTicks(3), 1, 2,
                         3)
@@ -244,8 +230,7 @@ final class ElectionTest {
     }
 
     @Test
-    @DisplayName("Q3 asking for pre-votes does not restart the timer")
-    void q3PreCandidateKeepsTimer() {
+    void askingForPreVotesDoesNotRestartTheElectionTimer() {
         TestNode node = TestNode.of(1, options -> options.preVote(true).electionTimeoutTicks(3),
                 1, 2, 3);
         node.raft.election().setRandomizedTimeoutTicks(5);

@@ -12,21 +12,19 @@ import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raft.tracker.ProgressState;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a leader sends in each state of a peer's progress, and when: group D, and Q4. */
+/** The messages that a leader sends in each state of a peer's progress. */
 final class LeaderSendingTest {
     private static List<Message.AppendRequest> appends(TestNode node) {
         return node.messages(Message.AppendRequest.class);
     }
 
     @Test
-    @DisplayName("D1 a leader's own entries count once they are durable")
-    void d1OwnProgress() {
+    void leaderCountsItsOwnEntriesOnlyOnceTheyAreDurable() {
         TestNode leader = TestNode.of(1, 1, 2);
         leader.raft.becomeCandidate();
         leader.raft.becomeLeader();
@@ -41,8 +39,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D2 an answered heartbeat ends a pause, a heartbeat does not")
-    void d2HeartbeatResponseResumes() {
+    void pausedPeerResumesOnlyWhenItAnswersTheHeartbeat() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         Progress peer = leader.progress(2);
         peer.setFlowPaused(true);
@@ -57,8 +54,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D17 each heartbeat response of a peer that lags gives one append")
-    void d17HeartbeatResponseSends() {
+    void eachHeartbeatResponseOfALaggingPeerTriggersOneAppend() {
         TestNode leader = TestNode
                 .withLog(1, new HardState(3, 0, 3), new long[]{1, 2, 3}, 1, 2).leader();
         var response = new Message.HeartbeatResponse(2, 1, 4, 0);
@@ -76,8 +72,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D18 a peer that has not answered its probe waits for its entries")
-    void d18UnansweredProbeWaits() {
+    void peerGetsNewEntriesOnlyAfterItAnswersTheProbe() {
         TestNode leader = TestNode.of(1, 1, 2, 3).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
         assertThat(leader.committed()).isEqualTo(1);
@@ -97,8 +92,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D20 heartbeats commit what the peer is known to have")
-    void d20HeartbeatCommit() throws SnapshotOutOfDateException {
+    void heartbeatCommitsNoFurtherThanThePeerMatches() throws SnapshotOutOfDateException {
         var storage = new MemoryStorage();
         storage.applySnapshot(new Snapshot(TestNode.id(1000, 1), TestNode.voters(1, 2, 3),
                 Bytes.EMPTY));
@@ -118,8 +112,7 @@ final class LeaderSendingTest {
 
     @ParameterizedTest
     @EnumSource(value = RoleName.class, names = {"FOLLOWER", "CANDIDATE", "LEADER"})
-    @DisplayName("D21 only a leader sends heartbeats")
-    void d21OnlyLeaderBeats(RoleName role) {
+    void onlyTheLeaderSendsHeartbeats(RoleName role) {
         TestNode node = TestNode.of(1, 1, 2, 3);
         switch (role) {
             case FOLLOWER, PRE_CANDIDATE -> node.follower(1, 2);
@@ -133,8 +126,7 @@ final class LeaderSendingTest {
 
     @ParameterizedTest
     @CsvSource({"REPLICATE,6", "PROBE,2"})
-    @DisplayName("D22 sending moves next while replicating, not while probing")
-    void d22NextMoves(ProgressState state, long next) {
+    void sendingAdvancesNextWhileReplicatingButNotWhileProbing(ProgressState state, long next) {
         TestNode leader = TestNode
                 .withLog(1, new HardState(3, 0, 0), new long[]{1, 2, 3}, 1, 2).leader();
         Progress peer = leader.progress(2);
@@ -152,8 +144,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D23 a probe waits for a heartbeat's response")
-    void d23ProbeWaits() {
+    void leaderRepeatsAProbeOnlyAfterAHeartbeatResponse() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.progress(2).becomeProbe();
         leader.propose("x");
@@ -175,8 +166,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D24 while replicating every entry is sent at once")
-    void d24ReplicateSends() {
+    void replicatingPeerGetsEachEntryAtOnce() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
         leader.messages();
@@ -190,8 +180,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D25 while a snapshot is on its way nothing is sent")
-    void d25SnapshotPauses() {
+    void leaderSendsNoAppendsWhileASnapshotIsPending() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.progress(2).becomeSnapshot(10);
         for (int i = 0; i < 10; i++) {
@@ -202,8 +191,7 @@ final class LeaderSendingTest {
     }
 
     @Test
-    @DisplayName("D26 an unreachable peer is probed from what matches")
-    void d26UnreachableIsProbed() {
+    void unreachablePeerIsProbedFromItsMatchIndex() {
         TestNode leader = TestNode
                 .withLog(1, new HardState(3, 0, 0), new long[]{1, 2, 3}, 1, 2).leader();
         Progress peer = leader.progress(2);
@@ -218,8 +206,7 @@ final class LeaderSendingTest {
 
     @ParameterizedTest(name = "heartbeat in between: {0}")
     @CsvSource({"true", "false"})
-    @DisplayName("Q4 a heartbeat with a lower commit makes the leader tell its commit again")
-    void q4HeartbeatLowersSentCommit(boolean heartbeat) {
+    void leaderResendsItsCommitIndexAfterAHeartbeatWithALowerOne(boolean heartbeat) {
         TestNode leader = TestNode.of(1, 1, 2, 3).leader();
         for (long peer = 2; peer <= 3; peer++) {
             leader.raft.step(new Message.AppendResponse(peer, 1, 1, 1));

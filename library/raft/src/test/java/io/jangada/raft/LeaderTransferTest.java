@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leadership transfer: group G. */
+/** Leadership transfers that succeed, are refused or time out. */
 final class LeaderTransferTest {
 
     private static TestNetwork ledByOne(boolean checkQuorum) {
@@ -27,8 +26,7 @@ final class LeaderTransferTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("G1 G2 G3 leadership goes to an up-to-date follower, lease or not, whoever is asked")
-    void g1TransfersToUpToDate(boolean checkQuorum) {
+    void leadershipMovesToAnUpToDateFollowerWhicheverMemberIsAsked(boolean checkQuorum) {
         TestNetwork network = ledByOne(checkQuorum);
         transfer(network, 3, 2);
         assertThat(network.raft(2).roleName()).isEqualTo(RoleName.LEADER);
@@ -40,8 +38,7 @@ final class LeaderTransferTest {
     }
 
     @Test
-    @DisplayName("G4 a target that lags catches up first")
-    void g4CatchesUpFirst() {
+    void laggingTargetCatchesUpBeforeItTakesOver() {
         TestNetwork network = ledByOne(false);
         network.isolate(3);
         network.propose(1, "x");
@@ -53,8 +50,7 @@ final class LeaderTransferTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 4})
-    @DisplayName("G6 nothing happens for itself or a stranger")
-    void g6RefusesBadTargets(long target) {
+    void leaderRefusesATransferToItselfOrToANonMember(long target) {
         TestNetwork network = ledByOne(false);
         assertThat(network.raft(1).role().transferTo(target))
                 .isEqualTo(new TransferOutcome.Dropped(DropReason.BAD_TRANSFER_TARGET, 1));
@@ -62,8 +58,7 @@ final class LeaderTransferTest {
     }
 
     @Test
-    @DisplayName("G7 G12 a transfer is given up after one election timeout, repeated or not")
-    void g7GivesUp() {
+    void transferEndsAfterOneElectionTimeoutEvenIfRepeated() {
         TestNetwork network = ledByOne(false);
         network.isolate(3);
         transfer(network, 1, 3);
@@ -77,8 +72,7 @@ final class LeaderTransferTest {
     }
 
     @Test
-    @DisplayName("G8 proposals are dropped meanwhile")
-    void g8DropsProposals() {
+    void leaderDropsProposalsDuringATransfer() {
         TestNetwork network = ledByOne(false);
         network.isolate(3);
         transfer(network, 1, 3);
@@ -88,8 +82,7 @@ final class LeaderTransferTest {
     }
 
     @Test
-    @DisplayName("G9 another's election ends the transfer")
-    void g9AnotherWins() {
+    void transferEndsWhenAnotherMemberWinsAnElection() {
         TestNetwork network = ledByOne(false);
         network.isolate(3);
         transfer(network, 1, 3);
@@ -99,8 +92,7 @@ final class LeaderTransferTest {
     }
 
     @Test
-    @DisplayName("G13 who is not a member does not campaign when told to")
-    void g13StrangerDoesNotCampaign() {
+    void nonMemberIgnoresTimeoutNow() {
         TestNode node = TestNode.of(1, 2, 3, 4);
         node.raft.step(new Message.TimeoutNow(2, 1, 1));
         node.raft.step(new Message.VoteResponse(2, 1, 1, true));

@@ -9,12 +9,11 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.tracker.ProgressState;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How leader and follower find where their logs match: group D. */
+/** How leader and follower find the last entry on which their logs agree. */
 final class LogConvergenceTest {
     private static long[] terms(String text) {
         return Stream.of(text.split(" ")).mapToLong(Long::parseLong).toArray();
@@ -36,8 +35,7 @@ final class LogConvergenceTest {
         "2 5 5 5 5 5 5 5 5, 2 4 4 4 4 4,          6 4, 1 2, 0",
         "2 2 2 2 2,        2 4 4 4 4 4 4 4,       1 2, 1 2, 0",
         "1 1 3,            1 1 3 3 3,             3 0, 2 1, 5"})
-    @DisplayName("D28 a rejection skips whole terms")
-    void d28FastRejection(String leaderLog, String followerLog, String hint, String next,
+    void rejectionSkipsWholeTerms(String leaderLog, String followerLog, String hint, String next,
             long compactedTo) throws CompactedException {
         TestNode leader = TestNode
                 .withLog(1, new HardState(8, 0, 0), terms(leaderLog), 1, 2, 3).leader();
@@ -57,8 +55,7 @@ final class LogConvergenceTest {
     }
 
     @Test
-    @DisplayName("D29 a rejection that was overtaken does not move next below match")
-    void d29ReorderedAppends() {
+    void lateRejectionDoesNotMoveNextBelowMatch() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         TestNode follower = TestNode.of(2, 1, 2).follower(1, 1);
         leader.progress(2).becomeReplicate();

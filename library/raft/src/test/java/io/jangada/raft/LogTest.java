@@ -17,13 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log over its storage: group L. */
+/** The log as a whole: stored entries followed by unstable ones. */
 final class LogTest {
     private static final long ALL = Long.MAX_VALUE;
 
@@ -71,10 +70,9 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L1 finds the first entry that is new or conflicts")
     @CsvSource({"1,'',0", "1,1 2 3,0", "2,2 3,0", "3,3,0", "1,1 2 3 4 4,4", "2,2 3 4 5,4",
         "3,3 4 4,4", "4,4 4,4", "1,4 4,1", "2,1 4 4,2", "3,1 2 4 4,3"})
-    void l1FirstMissing(long start, String terms, long expected) {
+    void findsTheFirstNewOrConflictingEntry(long start, String terms, long expected) {
         List<Entry> incoming = entries(start, terms);
         int position = unstableLog("1 2 3").firstMissing(incoming);
         assertThat(position == incoming.size() ? 0 : incoming.get(position).index())
@@ -82,28 +80,26 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L2 finds where a log of lower terms may match")
     @CsvSource({"100,2,100", "5,6,5", "5,5,5", "5,4,2", "5,2,2", "5,1,0", "1,2,1", "1,1,0",
         "0,0,0"})
-    void l2ConflictByTerm(long index, long term, long expected) {
+    void conflictSearchSkipsEntriesOfHigherTerms(long index, long term, long expected) {
         EntryId found = unstableLog("2 2 5 5 5").findConflictByTerm(index, term);
         assertThat(found.index()).isEqualTo(expected);
         assertThat(found.term()).isLessThanOrEqualTo(term);
     }
 
     @ParameterizedTest
-    @DisplayName("L4 a log is up to date by term, then by index")
     @CsvSource({"4,2,true", "4,3,true", "4,4,true", "2,2,false", "2,3,false", "2,4,false",
         "3,2,false", "3,3,true", "3,4,true"})
-    void l4UpToDate(long term, long index, boolean expected) {
+    void logsAreComparedByLastTermThenByLastIndex(long term, long index, boolean expected) {
         assertThat(unstableLog("1 2 3").isUpToDate(new EntryId(term, index)))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @DisplayName("L5 appending replaces what follows")
     @CsvSource({"3,'',2,1 2,3", "3,2,3,1 2 2,3", "1,2,1,2,1", "2,3 3,3,1 3 3,2"})
-    void l5Append(long start, String terms, long last, String all, long unstableFrom)
+    void appendReplacesTheLogFromItsFirstIndexOn(long start, String terms, long last, String all,
+            long unstableFrom)
             throws CompactedException {
         var storage = new MemoryStorage();
         storage.append(entries(1, "1 2"));
@@ -115,10 +111,10 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L6 an append that matches commits as far as the leader and the message go")
     @CsvSource({"2,3,3,-1,1", "3,4,3,-1,1", "3,3,3,3,3", "3,3,4,3,3", "3,3,2,3,2", "3,3,0,3,1",
         "0,0,3,0,1"})
-    void l6AppendMatching(long term, long index, long leaderCommit, long last, long committed) {
+    void matchingAppendCommitsNoFurtherThanTheLeaderOrTheMessage(long term, long index,
+            long leaderCommit, long last, long committed) {
         RaftLog log = unstableLog("1 2 3");
         log.commitTo(1);
         var previous = new EntryId(term, index);
@@ -130,8 +126,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L8 compaction does not disturb what follows")
-    void l8CompactionSideEffects() throws Exception {
+    void compactionLeavesLaterEntriesIntact() throws Exception {
         var storage = new MemoryStorage();
         storage.append(range(1, 751, 0));
         RaftLog log = log(storage);
@@ -151,11 +146,11 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L9 hands out what is committed and, unless allowed otherwise, stable")
     @CsvSource({"3,3,true,4 5", "3,4,true,5", "3,5,true,''", "4,4,true,5", "4,5,true,''",
         "5,5,true,''", "3,3,false,4", "3,4,false,''", "3,5,false,''", "4,4,false,''",
         "4,5,false,''", "5,5,false,''"})
-    void l9NextCommitted(long applied, long applying, boolean allowUnstable, String expected)
+    void handsOutCommittedEntriesButUnstableOnesOnlyIfAllowed(long applied, long applying,
+            boolean allowUnstable, String expected)
             throws SnapshotOutOfDateException {
         RaftLog log = logFromSnapshot(ALL);
         log.appliedTo(applied, 0);
@@ -177,8 +172,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L9 hands out nothing while paused or while a snapshot is pending")
-    void l9Paused() throws SnapshotOutOfDateException {
+    void handsOutNothingWhilePausedOrWhileASnapshotIsPending() throws SnapshotOutOfDateException {
         RaftLog paused = logFromSnapshot(1);
         assertThat(indexes(paused.nextCommitted(true))).containsExactly(4L);
         paused.acceptApplying(4, 100, true);
@@ -189,9 +183,8 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L12 what storage has is not unstable")
     @ValueSource(longs = {1, 3})
-    void l12Unstable(long unstableFrom) {
+    void storedEntriesAreNotUnstable(long unstableFrom) {
         var storage = new MemoryStorage();
         storage.append(entries(1, "1 2").subList(0, (int) unstableFrom - 1));
         RaftLog log = log(storage);
@@ -204,8 +197,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L13 the commit index rises within the log only")
-    void l13CommitTo() {
+    void commitIndexNeverFallsOrPassesTheLastEntry() {
         RaftLog log = unstableLog("1 2 3");
         log.commitTo(2);
         log.commitTo(1);
@@ -216,17 +208,15 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L14 an acknowledgement counts if index and term are known")
     @CsvSource({"1,1,2", "2,2,3", "2,1,1", "3,1,1"})
-    void l14StableTo(long index, long term, long offset) {
+    void entryBecomesStableOnlyIfIndexAndTermMatch(long index, long term, long offset) {
         RaftLog log = unstableLog("1 2");
         log.unstable().stableTo(new EntryId(term, index));
         assertThat(log.unstable().offset()).isEqualTo(offset);
     }
 
     @Test
-    @DisplayName("L16 compaction goes forward and within the log")
-    void l16Compaction() throws CompactedException {
+    void compactionOnlyMovesForwardWithinTheLog() throws CompactedException {
         var storage = new MemoryStorage();
         storage.append(range(1, 1001, 0));
         assertThatThrownBy(() -> storage.compact(1001)).isInstanceOf(InvariantViolation.class);
@@ -243,8 +233,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L17 a log goes on behind the snapshot of its storage")
-    void l17Restore() throws Exception {
+    void logStartsAfterTheStoredSnapshot() throws Exception {
         RaftLog log = log(storageAt(1000, 1000));
         assertThat(log.entries(1001, ALL)).isEmpty();
         assertThat(log.firstIndex()).isEqualTo(1001);
@@ -254,8 +243,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L18 a slice is compacted, fine or out of bounds")
-    void l18Bounds() throws Exception {
+    void sliceMustLieBetweenTheSnapshotAndTheEndOfTheLog() throws Exception {
         RaftLog log = log(storageAt(1, 100));
         log.append(range(101, 201, 100));
         for (long from : new long[]{99, 100}) {
@@ -272,18 +260,16 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L19 terms are known from the snapshot to the last entry")
     @CsvSource({"99,-1", "100,1", "150,50", "199,99", "200,-1"})
-    void l19Term(long index, long term) throws Exception {
+    void termsAreKnownFromTheSnapshotToTheLastEntry(long index, long term) throws Exception {
         RaftLog log = log(storageAt(1, 100));
         log.append(range(101, 200, 100));
         assertThat(log.term(index)).isEqualTo(term);
     }
 
     @ParameterizedTest
-    @DisplayName("L20 an unstable snapshot hides the storage's")
     @CsvSource({"100,-1", "101,-1", "104,-1", "105,1", "106,-1"})
-    void l20TermWithUnstableSnapshot(long index, long term) throws Exception {
+    void unstableSnapshotHidesTheStoredOne(long index, long term) throws Exception {
         RaftLog log = log(storageAt(1, 100));
         log.restore(snapshot(1, 105));
         assertThat(log.term(index)).isEqualTo(term);
@@ -298,16 +284,14 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L21 a slice across both halves has exactly its entries")
     @CsvSource({"101,102", "101,150", "149,150", "150,151", "150,200", "149,151", "101,200",
         "199,200"})
-    void l21Slice(long from, long to) throws Exception {
+    void sliceSpansStableAndUnstableEntries(long from, long to) throws Exception {
         assertThat(halfStable().slice(from, to, ALL)).isEqualTo(range(from, to, 0));
     }
 
     @Test
-    @DisplayName("L21 a slice is refused below, reversed and beyond")
-    void l21SliceRefused() throws SnapshotOutOfDateException {
+    void sliceIsRefusedIfCompactedReversedOrPastTheEnd() throws SnapshotOutOfDateException {
         RaftLog log = halfStable();
         assertThatThrownBy(() -> log.slice(100, 110, ALL)).isInstanceOf(CompactedException.class);
         assertThatThrownBy(() -> log.slice(120, 110, ALL)).isInstanceOf(InvariantViolation.class);
@@ -315,9 +299,8 @@ final class LogTest {
     }
 
     @ParameterizedTest
-    @DisplayName("L23 pages of any size make the slice, and are filled")
     @ValueSource(longs = {0, 1, 5, 6, 7, 8, 12, 13, 14, 16, 100, 1000})
-    void l23Pages(long pageBytes) throws Exception {
+    void pagesOfAnySizeAreFullAndAddUpToTheSlice(long pageBytes) throws Exception {
         RaftLog log = halfStable();
         var read = new ArrayList<Entry>();
         while (read.size() < 99) {
@@ -335,8 +318,7 @@ final class LogTest {
     }
 
     @Test
-    @DisplayName("L23 the scan for changes stops at the first and looks at every page")
-    void l23Scan() {
+    void scanFindsACommittedConfChangeOnAnyPage() {
         long[] changeAt = {1, 50, 100};
         for (long change : changeAt) {
             var log = new RaftLog(new MemoryStorage(), RaftTracer.NONE, 20);

@@ -12,20 +12,18 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes of membership as the core logs and applies them: group F. */
+/** How the core logs and applies membership changes. */
 final class MembershipTest {
     private static long pendingConfIndex(TestNode leader) {
         return ((Leader) leader.raft.role()).proposals().pendingConfIndex();
     }
 
     @Test
-    @DisplayName("F1 a change is appended and pending")
-    void f1ChangeIsPending() {
+    void proposedChangeIsAppendedAndBecomesPending() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         var change = TestNode.change(ConfChangeType.ADD_NODE, 3);
         leader.propose(change);
@@ -35,8 +33,7 @@ final class MembershipTest {
     }
 
     @Test
-    @DisplayName("F2 a second change becomes an empty entry")
-    void f2SecondChangeIsEmptied() {
+    void secondPendingChangeBecomesAnEmptyEntry() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.propose(TestNode.change(ConfChangeType.ADD_NODE, 3));
         leader.propose(TestNode.change(ConfChangeType.ADD_NODE, 4));
@@ -62,8 +59,7 @@ final class MembershipTest {
 
     @ParameterizedTest(name = "log of {0} entries")
     @ValueSource(ints = {0, 1})
-    @DisplayName("F3 a new leader takes its whole log for a pending change")
-    void f3NewLeaderAssumesPending(int count) {
+    void newLeaderAssumesThatItsLastEntryIsAPendingChange(int count) {
         long[] terms = count == 0 ? new long[]{} : new long[]{1};
         TestNode leader = TestNode.withLog(1, new HardState(1, 0, 0), terms, 1, 2).leader();
         assertThat(pendingConfIndex(leader)).isEqualTo(count);
@@ -71,16 +67,14 @@ final class MembershipTest {
     }
 
     @Test
-    @DisplayName("F4 a voter is added")
-    void f4AddVoter() {
+    void addedNodeBecomesAVoter() {
         TestNode node = TestNode.of(1, 1);
         assertThat(node.apply(ConfChangeType.ADD_NODE, 2)).isEqualTo(TestNode.voters(1, 2));
         assertThat(node.raft.tracker().voterIds()).containsExactly(1, 2);
     }
 
     @Test
-    @DisplayName("F5 learners are added and promoted, voters demoted")
-    void f5Learners() {
+    void learnerCanBePromotedAndVoterDemoted() {
         TestNode node = TestNode.of(1, 1);
         assertThat(node.apply(ConfChangeType.ADD_LEARNER_NODE, 2))
                 .isEqualTo(TestNode.members(List.of(1L), List.of(2L)));
@@ -95,14 +89,12 @@ final class MembershipTest {
     }
 
     @Test
-    @DisplayName("F6 a voter is removed, the last one is not")
-    void f6RemoveVoter() {
+    void voterCanBeRemovedUnlessItIsTheLast() {
         assertLastVoterStays(TestNode.of(1, 1, 2));
     }
 
     @Test
-    @DisplayName("F7 a learner is removed, the last voter is not")
-    void f7RemoveLearner() {
+    void learnerCanBeRemovedButNotTheLastVoter() {
         assertLastVoterStays(
                 TestNode.ofMembers(1, TestNode.members(List.of(1L), List.of(2L))));
     }

@@ -10,13 +10,12 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The behaviours of the Raft paper: group A. */
+/** The rules of the Raft paper. */
 final class PaperTest {
     private static Message.AppendRequest append(long term, EntryId previous, long commit,
             List<Entry> entries) {
@@ -36,8 +35,7 @@ final class PaperTest {
 
     @ParameterizedTest
     @EnumSource(value = RoleName.class, names = {"FOLLOWER", "CANDIDATE", "LEADER"})
-    @DisplayName("A1 a higher term makes every role a follower")
-    void a1HigherTermMakesFollower(RoleName role) {
+    void higherTermTurnsEveryRoleIntoAFollower(RoleName role) {
         TestNode node = inRole(role);
         node.raft.step(append(2, EntryId.ZERO, 0, List.of()));
         assertThat(node.raft.term()).isEqualTo(2);
@@ -45,8 +43,7 @@ final class PaperTest {
     }
 
     @Test
-    @DisplayName("A2 B13 an append of a lower term does not reach the role")
-    void a2LowerTermIsIgnored() {
+    void appendOfALowerTermIsIgnored() {
         TestNode node = TestNode.withLog(1, new HardState(2, 0, 0), new long[]{}, 1, 2, 3);
         node.raft.step(append(1, EntryId.ZERO, 0, TestNode.entries(1, 1)));
         assertThat(node.raft.leader()).isZero();
@@ -55,14 +52,12 @@ final class PaperTest {
     }
 
     @Test
-    @DisplayName("A3 a new node follows")
-    void a3StartsAsFollower() {
+    void newNodeStartsAsAFollower() {
         assertThat(TestNode.of(1, 1, 2, 3).raft.roleName()).isEqualTo(RoleName.FOLLOWER);
     }
 
     @Test
-    @DisplayName("A4 a leader sends heartbeats each interval")
-    void a4LeaderSendsHeartbeats() {
+    void leaderSendsHeartbeatsAfterTheHeartbeatInterval() {
         TestNode node = TestNode.of(1, 1, 2, 3).leader();
         for (int i = 0; i < 10; i++) {
             node.propose("x");
@@ -75,8 +70,7 @@ final class PaperTest {
 
     @ParameterizedTest
     @EnumSource(value = RoleName.class, names = {"FOLLOWER", "CANDIDATE"})
-    @DisplayName("A5 a non-leader campaigns when it hears of nobody")
-    void a5CampaignsAfterTimeout(RoleName role) {
+    void nonLeaderCampaignsAfterTheElectionTimeout(RoleName role) {
         TestNode node = inRole(role);
         node.tick(19);
         List<Message> said = node.messages();
@@ -92,8 +86,7 @@ final class PaperTest {
     @CsvSource({"1,'',LEADER", "3,yy,LEADER", "3,y,LEADER", "5,yyyy,LEADER", "5,yyy,LEADER",
         "5,yy,LEADER", "3,nn,FOLLOWER", "5,nnnn,FOLLOWER", "5,ynnn,FOLLOWER",
         "3,'',CANDIDATE", "5,y,CANDIDATE", "5,nn,CANDIDATE", "5,'',CANDIDATE"})
-    @DisplayName("A6 one round of voting")
-    void a6VotesDecide(int size, String answers, RoleName role) {
+    void majorityOfVotesDecidesTheElection(int size, String answers, RoleName role) {
         TestNode node = TestNode.of(1, ids(size)).candidate();
         for (int i = 0; i < answers.length(); i++) {
             node.raft.step(new Message.VoteResponse(i + 2L, 1, 1, answers.charAt(i) == 'y'));
@@ -112,8 +105,8 @@ final class PaperTest {
 
     @ParameterizedTest(name = "vote {0}, candidate {1}: {2}")
     @CsvSource({"0,2,true", "0,3,true", "2,2,true", "3,3,true", "2,3,false", "3,2,false"})
-    @DisplayName("A7 one vote in a term, first come first served, and only once durable")
-    void a7VotesOnce(long vote, long candidate, boolean granted) {
+    void memberVotesOncePerTermAndAnswersOnlyAfterSaving(long vote, long candidate,
+            boolean granted) {
         TestNode node = TestNode.withLog(1, new HardState(1, vote, 0), new long[]{}, 1, 2, 3);
         node.raft.step(new Message.VoteRequest(candidate, 1, 1, EntryId.ZERO, false));
         assertThat(node.raft.outbox().takeImmediate()).isEmpty();
@@ -123,8 +116,7 @@ final class PaperTest {
 
     @ParameterizedTest
     @CsvSource({"1", "2"})
-    @DisplayName("A8 a candidate follows whoever leads its term")
-    void a8CandidateFallsBack(long term) {
+    void candidateFollowsALeaderOfTheSameOrAHigherTerm(long term) {
         TestNode node = TestNode.of(1, 1, 2, 3).candidate();
         node.raft.step(append(term, EntryId.ZERO, 0, List.of()));
         assertThat(node.raft.roleName()).isEqualTo(RoleName.FOLLOWER);
@@ -146,8 +138,7 @@ final class PaperTest {
     }
 
     @Test
-    @DisplayName("A11 a proposal is appended and sent")
-    void a11ReplicatesProposal() {
+    void leaderAppendsAProposalAndSendsItToAllFollowers() {
         TestNode node = leaderWithCommittedEntry(3);
         node.propose("some data");
         var entry = new Entry(1, 2, EntryType.NORMAL, Bytes.utf8("some data"));
@@ -159,8 +150,7 @@ final class PaperTest {
     }
 
     @Test
-    @DisplayName("A12 an entry that a quorum has is committed, and followers hear of it")
-    void a12CommitsAndTells() {
+    void leaderCommitsAnAcknowledgedEntryAndTellsTheFollowers() {
         TestNode node = leaderWithCommittedEntry(3);
         node.propose("some data");
         node.messages();
@@ -176,8 +166,7 @@ final class PaperTest {
     @ParameterizedTest(name = "{0} voters, {1} accept: {2}")
     @CsvSource({"1,0,true", "3,0,false", "3,1,true", "3,2,true", "5,0,false", "5,1,false",
         "5,2,true", "5,3,true", "5,4,true"})
-    @DisplayName("A13 a majority commits")
-    void a13MajorityCommits(int size, int acceptors, boolean commits) {
+    void entryCommitsOnlyOnceAMajorityHasIt(int size, int acceptors, boolean commits) {
         TestNode node = leaderWithCommittedEntry(size);
         node.propose("x");
         node.messages();
@@ -189,8 +178,7 @@ final class PaperTest {
 
     @ParameterizedTest(name = "{0} entries, commit {1}")
     @CsvSource({"1,1", "2,2", "2,1"})
-    @DisplayName("A15 a follower applies what the leader has committed")
-    void a15FollowerCommits(int count, long commit) {
+    void followerCommitsUpToTheLeadersCommitIndex(int count, long commit) {
         TestNode node = TestNode.of(1, 1, 2, 3).follower(1, 2);
         long[] terms = count == 1 ? new long[]{1} : new long[]{1, 1};
         node.raft.step(append(1, EntryId.ZERO, commit, TestNode.entries(1, terms)));
@@ -200,8 +188,8 @@ final class PaperTest {
 
     @ParameterizedTest(name = "{0}/{1} + {2}")
     @CsvSource({"2,2,3,'1 2 3',3", "1,1,3 4,'1 3 4',2", "0,0,1,'1 2',0", "0,0,3,'3',1"})
-    @DisplayName("A17 a follower replaces what conflicts, and only that")
-    void a17FollowerAppends(long index, long term, String added, String whole, long unstable) {
+    void followerReplacesEntriesOnlyFromTheFirstConflictOn(long index, long term, String added,
+            String whole, long unstable) {
         TestNode node = TestNode.withLog(1, new HardState(2, 0, 0), new long[]{1, 2}, 1, 2, 3);
         node.raft.step(append(4, TestNode.id(index, term), 0,
                 TestNode.entries(index + 1, terms(added))));
@@ -219,8 +207,7 @@ final class PaperTest {
 
     @ParameterizedTest(name = "log {0}")
     @CsvSource({"1,2", "1 2,3"})
-    @DisplayName("A19 requests for votes tell the last entry")
-    void a19RequestsCarryLastEntry(String log, long term) {
+    void voteRequestsNameTheCandidatesLastEntry(String log, long term) {
         TestNode node = TestNode.of(1, 1, 2, 3);
         long[] terms = terms(log);
         node.raft.step(append(term - 1, EntryId.ZERO, 0, TestNode.entries(1, terms)));
@@ -235,8 +222,7 @@ final class PaperTest {
     @ParameterizedTest(name = "log {0}, candidate {1}/{2}: granted {3}")
     @CsvSource({"1,1,1,true", "1,1,2,true", "1 1,1,1,false", "1,2,1,true", "1,2,2,true",
         "1 1,2,1,true", "2,1,1,false", "2,1,2,false", "2 2,1,1,false"})
-    @DisplayName("A20 a vote goes to logs that are up to date only")
-    void a20VotesForUpToDateLogs(String log, long term, long index, boolean granted) {
+    void memberVotesOnlyForAnUpToDateLog(String log, long term, long index, boolean granted) {
         TestNode node = TestNode.withLog(1, new HardState(2, 0, 0), terms(log), 1, 2);
         node.raft.step(new Message.VoteRequest(2, 1, 3, TestNode.id(index, term), false));
         assertThat(node.messages()).containsExactly(new Message.VoteResponse(1, 2, 3, granted));
@@ -244,8 +230,7 @@ final class PaperTest {
 
     @ParameterizedTest(name = "acknowledged {0}: committed {1}")
     @CsvSource({"1,0", "2,0", "3,3"})
-    @DisplayName("A21 entries of earlier terms are not committed by counting")
-    void a21CommitsOwnTermOnly(long index, long committed) {
+    void leaderCountsCopiesOnlyForEntriesOfItsOwnTerm(long index, long committed) {
         TestNode node = TestNode.withLog(1, new HardState(2, 0, 0), new long[]{1, 2}, 1, 2)
                 .leader();
         node.propose("x");

@@ -18,12 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changes of membership from proposal to application, of a group that begins as {1}: group J. */
+/** Membership changes from proposal to application, in a group that begins as {1}. */
 final class RawNodeConfChangeTest {
     private static final ConfChangeSingle VOTER_2 = add(ConfChangeType.ADD_NODE, 2);
     private static final ConfChangeSingle LEARNER_1 = add(ConfChangeType.ADD_LEARNER_NODE, 1);
@@ -113,8 +112,8 @@ final class RawNodeConfChangeTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    @DisplayName("J2 J3 a change is logged as it is, applied, and left if it is joint")
-    void j2ProposeAndApply(Change test) throws CompactedException {
+    void changeIsLoggedAndAppliedAndAJointConfigurationIsLeft(Change test)
+            throws CompactedException {
         core.propose(List.of(Bytes.utf8("somedata")));
         core.proposeConfChange(test.change());
         while (applied.isEmpty()) {
@@ -152,8 +151,7 @@ final class RawNodeConfChangeTest {
     }
 
     @Test
-    @DisplayName("J5 adding a member twice does no harm")
-    void j5DuplicateAdd() throws CompactedException {
+    void addingAMemberTwiceIsHarmless() throws CompactedException {
         ConfChange one = TestNode.change(ConfChangeType.ADD_NODE, 1);
         ConfChange two = TestNode.change(ConfChangeType.ADD_NODE, 2);
         for (ConfChange change : List.of(one, one, two)) {

@@ -15,12 +15,11 @@ import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raft.tracker.Progress;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** RawNode and its Readys in synchronous mode: group J, and K13. */
+/** RawNode and its Readys in synchronous mode. */
 final class RawNodeTest {
     private static final Bytes CONTEXT = Bytes.utf8("context");
 
@@ -78,8 +77,7 @@ final class RawNodeTest {
 
     @ParameterizedTest
     @MethodSource("messagesWithoutSender")
-    @DisplayName("J1 a message without sender is refused and changes nothing")
-    void j1NoSender(Message message) {
+    void messageWithoutASenderIsRefusedAndChangesNothing(Message message) {
         var core = new RawNode(TestNode.plain(1, storage).build());
         BasicStatus before = core.basicStatus();
         assertThat(core.step(message)).isInstanceOfAny(StepOutcome.Malformed.class,
@@ -89,8 +87,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J1 what is local is no message, so that it cannot be stepped as one")
-    void j1LocalIsNoMessage() {
+    void localEventsCannotBeSteppedAsMessages() {
         assertThat(messagesWithoutSender().map(Message::getClass).distinct())
                 .hasSameSizeAs(Message.class.getPermittedSubclasses());
         assertThat(LocalEvent.class.getPermittedSubclasses())
@@ -98,8 +95,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J6 read states come out once")
-    void j6ReadStates() {
+    void readStateAppearsInOnlyOneReady() {
         RawNode core = leader(new RawNode(TestNode.plain(1, storage).build()));
         assertThat(core.readIndex(CONTEXT)).isEqualTo(new ReadOutcome.Accepted(1));
         assertThat(core.hasReady()).isTrue();
@@ -109,8 +105,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J6 a follower's read goes to the leader with its context")
-    void j6ReadIsForwarded() {
+    void followerForwardsAReadWithItsContext() {
         var core = new RawNode(TestNode.plain(2,
                 MemoryStorage.withConfState(TestNode.voters(1, 2))).build());
         core.step(new Message.Heartbeat(1, 2, 1, 0, 0));
@@ -119,8 +114,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J7 a new group's first Readys")
-    void j7Start() throws SnapshotOutOfDateException {
+    void newGroupSavesItsVoteThenItsEntriesAndThenCommits() throws SnapshotOutOfDateException {
         storage.applySnapshot(new Snapshot(TestNode.id(1, 0), TestNode.voters(1), Bytes.EMPTY));
         var core = new RawNode(TestNode.plain(1, storage).build());
         assertThat(core.hasReady()).isFalse();
@@ -134,8 +128,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J8 after a restart what is committed is applied")
-    void j8Restart() {
+    void restartedNodeHandsOutOnlyCommittedEntries() {
         storage.setHardState(new HardState(1, 0, 1));
         storage.append(List.of(entry(1, 1, ""), entry(1, 2, "foo")));
         var core = new RawNode(TestNode.plain(1, storage).build());
@@ -144,8 +137,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J10 a leader's status tells progress, a follower's does not")
-    void j10Status() {
+    void onlyTheLeadersStatusIncludesProgress() {
         var core = new RawNode(TestNode.plain(1, storage).build());
         assertThat(core.status().progress()).isEmpty();
         Status status = leader(core).status();
@@ -158,8 +150,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("J12 the uncommitted part of the log does not grow without bound")
-    void j12BoundedGrowth() {
+    void uncommittedBytesStayWithinTheirLimit() {
         RawNode core = leader(new RawNode(TestNode.plain(1, storage).maxUncommittedBytes(16 * 8)
                 .build()));
         var leading = (Leader) core.raft().role();
@@ -176,8 +167,7 @@ final class RawNodeTest {
     }
 
     @Test
-    @DisplayName("K13 states are equal if all their parts are")
-    void k13StatesAreCompared() {
+    void softAndHardStatesAreEqualOnlyIfAllFieldsAre() {
         var soft = new SoftState(1, RoleName.LEADER);
         assertThat(soft).isEqualTo(new SoftState(1, RoleName.LEADER))
                 .isNotEqualTo(new SoftState(2, RoleName.LEADER))

@@ -8,18 +8,16 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Message;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Linearizable reads: group E, and that none is ever silently gone. */
+/** Linearizable reads. The core never drops one silently. */
 final class ReadIndexTest {
     private static final Bytes READ = Bytes.utf8("read");
 
     @Test
-    @DisplayName("E1 a read of a follower takes one heartbeat")
-    void e1ReadTakesOneHeartbeat() {
+    void followersReadTakesOneRoundOfHeartbeats() {
         TestNetwork network = TestNetwork.of(2);
         network.campaign(1);
         TestNode leader = network.node(1);
@@ -33,8 +31,7 @@ final class ReadIndexTest {
 
     @ParameterizedTest
     @EnumSource(ReadOnlyMode.class)
-    @DisplayName("E2 E4 reads everywhere see what was committed before")
-    void e2ReadsSeeCommitted(ReadOnlyMode mode) {
+    void readOnAnyMemberSeesAllEarlierCommits(ReadOnlyMode mode) {
         TestNetwork network = TestNetwork.of(3,
                 options -> options.readOnly(mode).checkQuorum(mode == ReadOnlyMode.LEASE));
         network.campaign(1);

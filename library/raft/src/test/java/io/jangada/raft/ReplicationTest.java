@@ -16,17 +16,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replication and flow control: parts of groups D and I. */
+/** Replication and flow control. */
 final class ReplicationTest {
 
     @Test
-    @DisplayName("D3 a peer in probe state gets one append")
-    void d3ProbeSendsOnce() {
+    void probedPeerGetsOneAppendAtATime() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         for (int i = 0; i < 3; i++) {
             leader.propose("x");
@@ -53,8 +51,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D6 what one leader commits survives the next")
-    void d6EntriesSurviveElections() {
+    void committedEntriesSurviveAChangeOfLeader() {
         TestNetwork network = TestNetwork.of(3);
         network.campaign(1);
         network.propose(1, "x");
@@ -67,8 +64,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D5 uncommitted bytes are limited, but never below one proposal")
-    void d5UncommittedLimit() {
+    void uncommittedLimitStillAdmitsOneLargeProposalAndEmptyOnes() {
         TestNode leader = TestNode.of(1,
                 options -> options.maxUncommittedBytes(1024 * 8).maxInflightMessages(2048), 1, 2, 3)
                 .leader();
@@ -103,8 +99,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D7 a learner gets the log")
-    void d7LearnerReplicates() {
+    void learnerReceivesAndCommitsEntries() {
         var members = TestNode.members(List.of(1L), List.of(2L));
         TestNetwork network = TestNetwork.of(TestNode.ofMembers(1, members),
                 TestNode.ofMembers(2, members));
@@ -116,8 +111,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D8 a single member commits by itself")
-    void d8SingleMemberCommits() {
+    void singleMemberCommitsByItself() {
         TestNetwork network = TestNetwork.of(1);
         network.campaign(1);
         network.propose(1, "x");
@@ -126,8 +120,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D10 an election commits what the old leader could not")
-    void d10NewLeaderCommitsOldEntries() {
+    void newLeaderCommitsEntriesThatTheOldLeaderCouldNot() {
         TestNetwork network = TestNetwork.of(5);
         network.campaign(1);
         for (long peer = 3; peer <= 5; peer++) {
@@ -144,8 +137,7 @@ final class ReplicationTest {
 
     @ParameterizedTest(name = "{0} nodes, silent {1}: {2}")
     @CsvSource({"3,'',true", "3,3,true", "3,2 3,false", "4,2 3,false", "5,2 3,true"})
-    @DisplayName("D12 a proposal needs a leader, and a majority")
-    void d12Proposals(int size, String silent, boolean succeeds) {
+    void proposalCommitsOnlyIfAMajorityIsReachable(int size, String silent, boolean succeeds) {
         TestNetwork network = TestNetwork.of(size);
         Set<Long> silenced = new TreeSet<>();
         for (String id : silent.isEmpty() ? new String[0] : silent.split(" ", -1)) {
@@ -169,8 +161,8 @@ final class ReplicationTest {
         "2 1 1,1 2,1,1", "2 1 1,1 1,2,0", "2 1 2,1 2,2,2", "2 1 2,1 1,2,0",
         "2 1 1 1,1 2,1,1", "2 1 1 1,1 1,2,0", "2 1 1 2,1 2,1,1", "2 1 1 2,1 1,2,0",
         "2 1 2 2,1 2,2,2", "2 1 2 2,1 1,2,0"})
-    @DisplayName("D14 a majority commits entries of the current term")
-    void d14CommitsByMajority(String matches, String log, long term, long committed) {
+    void majorityCommitsOnlyEntriesOfTheCurrentTerm(String matches, String log, long term,
+            long committed) {
         long[] match = numbers(matches);
         TestNode leader = TestNode.withLog(1, new HardState(term - 1, 0, 0), numbers(log),
                 LongStream.rangeClosed(1, match.length).toArray());
@@ -190,8 +182,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D13 a follower's proposal reaches the leader")
-    void d13FollowersForward() {
+    void followerForwardsAProposalToTheLeader() {
         TestNetwork network = TestNetwork.of(3).silence(3);
         network.campaign(1);
         assertThat(network.propose(2, "x")).isEqualTo(new ProposeOutcome.Forwarded(1));
@@ -200,8 +191,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("D16 a heartbeat moves the commit index up, never down")
-    void d16HeartbeatCommits() {
+    void heartbeatRaisesTheCommitIndexButNeverLowersIt() {
         TestNode node = TestNode.of(1, 1, 2).follower(1, 2);
         node.raft.step(new Message.AppendRequest(2, 1, 1, EntryId.ZERO,
                 TestNode.entries(1, 1, 1, 1), 2));
@@ -213,8 +203,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("I1 a full window sends nothing until a place is free")
-    void i1WindowFills() {
+    void fullWindowStopsAppendsUntilOneIsAcknowledged() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
         leader.messages();
@@ -234,8 +223,7 @@ final class ReplicationTest {
     }
 
     @Test
-    @DisplayName("I2 each acknowledgement that is news frees its places in the window")
-    void i2AcknowledgementsMoveTheWindow() {
+    void onlyNewAcknowledgementsMoveTheWindow() {
         TestNode leader = TestNode.of(1, 1, 2).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
         for (int i = 0; i < 256; i++) {

@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots sent and received: group H. */
+/** How leaders send snapshots and followers restore them. */
 final class SnapshotTest {
     private static final EntryId ELEVEN = TestNode.id(11, 11);
 
@@ -50,8 +50,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H1 a snapshot replaces log and membership, once")
-    void h1Restore() {
+    void snapshotReplacesLogAndMembershipOnlyOnce() {
         TestNode node = TestNode.of(1, 1, 2);
         assertRestoredOnce(node, TestNode.voters(1, 2, 3));
         assertThat(node.raft.tracker().voterIds()).containsExactly(1, 2, 3);
@@ -59,8 +58,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H2 a snapshot brings its learners")
-    void h2RestoreWithLearner() {
+    void snapshotRestoresLearners() {
         ConfState confState = TestNode.members(List.of(1L, 2L), List.of(3L));
         TestNode node = TestNode.ofMembers(3, confState);
         assertRestoredOnce(node, confState);
@@ -70,8 +68,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H3 a snapshot may be of a joint configuration")
-    void h3RestoreJoint() {
+    void snapshotRestoresAJointConfiguration() {
         TestNode node = TestNode.of(1, 1, 2);
         assertRestoredOnce(node, new ConfState(List.of(2L, 3L, 4L), List.of(),
                 List.of(1L, 2L, 3L), List.of(), false));
@@ -80,8 +77,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H4 a snapshot makes a voter a learner, or a learner a voter")
-    void h4RestoreChangesVote() {
+    void snapshotCanDemoteAVoterOrPromoteALearner() {
         TestNode voter = TestNode.of(3, 1, 2, 3);
         assertThat(voter.progress(3).isLearner()).isFalse();
         assertRestoredOnce(voter, TestNode.members(List.of(1L, 2L), List.of(3L)));
@@ -130,8 +126,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H7 H11 who lacks what is compacted gets a snapshot, which is pending")
-    void h7ProvideSnapshot() throws SnapshotOutOfDateException {
+    void peerThatNeedsCompactedEntriesGetsASnapshot() throws SnapshotOutOfDateException {
         TestNode leader = leaderRestoredAtEleven();
         Progress peer = leader.progress(2);
         assertThat(peer.next()).isEqualTo(leader.raft.log().firstIndex());
@@ -143,8 +138,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H8 who was not heard of lately gets no snapshot")
-    void h8NoSnapshotForInactive() throws SnapshotOutOfDateException {
+    void inactivePeerGetsNoSnapshot() throws SnapshotOutOfDateException {
         TestNode leader = leaderRestoredAtEleven();
         Progress peer = leader.progress(2);
         peer.maybeDecreaseTo(11, 0);
@@ -159,8 +153,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H9 a snapshot tells who leads")
-    void h9SnapshotTellsLeader() {
+    void followerLearnsLeaderAndTermFromASnapshot() {
         TestNode node = TestNode.of(2, 1, 2);
         node.raft.step(new Message.InstallSnapshot(1, 2, 2, snapshot(TestNode.voters(1, 2))));
         assertThat(node.raft.leader()).isEqualTo(1);
@@ -169,8 +162,8 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H10 a member that was cut off for long catches up through a snapshot")
-    void h10SlowMemberIsRestored() throws SnapshotOutOfDateException, CompactedException {
+    void memberThatWasCutOffCatchesUpFromASnapshot()
+            throws SnapshotOutOfDateException, CompactedException {
         TestNetwork network = TestNetwork.of(3);
         TestNode leader = network.node(1);
         network.campaign(1);
@@ -195,8 +188,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H12 while a snapshot is on its way proposals are not sent")
-    void h12PendingSnapshotPauses() throws SnapshotOutOfDateException {
+    void peerGetsNoNewEntriesWhileItsSnapshotIsPending() throws SnapshotOutOfDateException {
         TestNode leader = leaderRestoredAtEleven();
         leader.progress(2).becomeSnapshot(11);
         leader.propose("x");
@@ -204,8 +196,7 @@ final class SnapshotTest {
     }
 
     @Test
-    @DisplayName("H15 an acknowledgement ends the snapshot and starts replication")
-    void h15AcknowledgementEndsSnapshot() throws SnapshotOutOfDateException {
+    void acknowledgedSnapshotResumesReplication() throws SnapshotOutOfDateException {
         TestNode leader = leaderRestoredAtEleven();
         Progress peer = leader.progress(2);
         peer.maybeDecreaseTo(11, 0);

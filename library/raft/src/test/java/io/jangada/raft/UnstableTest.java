@@ -12,12 +12,11 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The part of the log that storage has not acknowledged: group M. */
+/** The part of the log that storage has not acknowledged. */
 final class UnstableTest {
     private static Entry entry(long index) {
         return new Entry(1, index, EntryType.NORMAL, Bytes.EMPTY);
@@ -40,8 +39,7 @@ final class UnstableTest {
     }
 
     @Test
-    @DisplayName("M1 the first index is that behind the snapshot, if there is one")
-    void m1FirstIndex() {
+    void firstIndexFollowsTheSnapshot() {
         var log = new RaftLog(new MemoryStorage(), RaftTracer.NONE, Long.MAX_VALUE);
         assertThat(log.firstIndex()).isEqualTo(1);
         log.restore(snapshot(4));
@@ -49,23 +47,22 @@ final class UnstableTest {
     }
 
     @ParameterizedTest
-    @DisplayName("M2 the last index is the last entry's, else the snapshot's, else unknown")
     @CsvSource({"0,1,5", "4,1,5", "4,0,4", "0,0,0"})
-    void m2LastIndex(long snapshotIndex, int count, long expected) {
+    void lastIndexComesFromTheLastEntryOrElseTheSnapshot(long snapshotIndex, int count,
+            long expected) {
         assertThat(unstable(snapshotIndex, count).lastIndexOrZero()).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @DisplayName("M3 terms of entries and of the snapshot are known, others are not")
     @CsvSource({"0,1,5,1", "0,1,4,-1", "0,1,6,-1", "4,1,4,1", "4,1,3,-1", "4,1,5,1", "4,1,6,-1",
         "4,0,4,1", "4,0,5,-1", "0,0,5,-1"})
-    void m3Term(long snapshotIndex, int count, long index, long expected) {
+    void knowsOnlyTheTermsOfItsEntriesAndItsSnapshot(long snapshotIndex, int count, long index,
+            long expected) {
         assertThat(unstable(snapshotIndex, count).term(index)).isEqualTo(expected);
     }
 
     @Test
-    @DisplayName("M4 restoring a snapshot leaves nothing else")
-    void m4Restore() {
+    void restoringASnapshotDropsAllEntries() {
         Unstable unstable = unstable(4, 1);
         unstable.acceptInProgress();
         unstable.restore(snapshot(6));
@@ -76,8 +73,7 @@ final class UnstableTest {
     }
 
     @Test
-    @DisplayName("M5 what was handed out is not handed out again")
-    void m5NextEntries() {
+    void entriesAreHandedOutOnlyOnce() {
         Unstable unstable = unstable(0, 2);
         assertThat(unstable.nextEntries()).containsExactly(entry(5), entry(6));
         Unstable partly = unstable(0, 1);
@@ -90,9 +86,9 @@ final class UnstableTest {
     }
 
     @ParameterizedTest
-    @DisplayName("M7 handing out moves behind the last entry and takes the snapshot along")
     @CsvSource({"0,0,5", "0,1,6", "0,2,7", "4,0,5", "4,2,7"})
-    void m7Accept(long snapshotIndex, int count, long inProgress) {
+    void acceptingMarksAllEntriesAndTheSnapshotAsInProgress(long snapshotIndex, int count,
+            long inProgress) {
         Unstable unstable = unstable(snapshotIndex, count);
         for (int times = 0; times < 2; times++) {
             unstable.acceptInProgress();
@@ -103,9 +99,9 @@ final class UnstableTest {
     }
 
     @ParameterizedTest
-    @DisplayName("M9 appending at the end keeps what is under way, appending below replaces it")
     @CsvSource({"6,2,5,6,3", "5,2,5,5,2", "4,3,4,4,3"})
-    void m9Append(long from, int added, long offset, long inProgress, int count) {
+    void appendKeepsEntriesInProgressUnlessItOverwritesThem(long from, int added, long offset,
+            long inProgress, int count) {
         Unstable unstable = unstable(0, 1);
         unstable.acceptInProgress();
         var entries = new ArrayList<Entry>();

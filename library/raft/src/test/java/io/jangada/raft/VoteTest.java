@@ -8,20 +8,18 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who votes for whom, and what a message of a higher term does to each role: group B. */
+/** When a member grants its vote, and how each role reacts to a higher term. */
 final class VoteTest {
     private static final ConfState LEARNER_2 = TestNode.members(List.of(1L), List.of(2L));
 
     @Test
-    @DisplayName("B2 a learner does not campaign")
-    void b2LearnerDoesNotCampaign() {
+    void learnerDoesNotCampaignAfterATimeout() {
         TestNode learner = TestNode.ofMembers(2, LEARNER_2);
         learner.raft.election().setRandomizedTimeoutTicks(10);
         learner.tick(10);
@@ -30,8 +28,7 @@ final class VoteTest {
     }
 
     @Test
-    @DisplayName("B4 a learner votes: it may have been promoted")
-    void b4LearnerVotes() {
+    void learnerVotesBecauseItMayHaveBeenPromoted() {
         TestNode learner = TestNode.ofMembers(2, LEARNER_2).follower(1, 0);
         learner.raft.step(new Message.VoteRequest(1, 2, 2, TestNode.id(11, 11), false));
         assertThat(learner.messages()).containsExactly(new Message.VoteResponse(2, 1, 2, true));
@@ -44,8 +41,8 @@ final class VoteTest {
         "0,0,2,false", "0,1,2,false", "0,2,2,true", "0,3,2,true",
         "0,0,3,true", "0,1,3,true", "0,2,3,true", "0,3,3,true",
         "2,3,2,true", "1,3,2,false"})
-    @DisplayName("B14 a vote goes to an up-to-date log, once in a term")
-    void b14VotesByLog(long vote, long index, long logTerm, boolean granted) {
+    void voteNeedsAnUpToDateLogAndNoOtherVoteInTheTerm(long vote, long index, long logTerm,
+            boolean granted) {
         long term = Math.max(2, logTerm);
         TestNode node = TestNode.withLog(1, new HardState(term, vote, 0), new long[]{2, 2}, 1, 2);
         node.raft.step(new Message.VoteRequest(2, 1, term, TestNode.id(index, logTerm), false));
@@ -54,8 +51,7 @@ final class VoteTest {
 
     @ParameterizedTest
     @EnumSource(value = RoleName.class, names = {"PRE_CANDIDATE", "CANDIDATE", "LEADER"})
-    @DisplayName("B14 who voted for itself refuses")
-    void b14OwnVoteRefusesOthers(RoleName role) {
+    void memberThatVotedForItselfRefusesOthers(RoleName role) {
         long saved = role == RoleName.PRE_CANDIDATE ? 3 : 2;
         TestNode node = inRole(role,
                 TestNode.withLog(1, new HardState(saved, 1, 0), new long[]{2, 2}, 1, 2));
@@ -77,8 +73,7 @@ final class VoteTest {
 
     @ParameterizedTest
     @EnumSource(RoleName.class)
-    @DisplayName("B16 every role steps down for a higher term and keeps its log")
-    void b16StepsDown(RoleName role) {
+    void everyRoleStepsDownForAHigherTermAndKeepsItsLog(RoleName role) {
         TestNode node = inRole(role, TestNode.of(1, 1, 2, 3));
         long lastIndex = role == RoleName.LEADER ? 1 : 0;
         EntryId last = TestNode.id(0, 3);
@@ -97,8 +92,7 @@ final class VoteTest {
 
     @ParameterizedTest(name = "append {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("B17 a candidate of a lower term follows the leader")
-    void b17CandidateTakesLeadersTerm(boolean append) {
+    void candidateOfALowerTermFollowsTheLeader(boolean append) {
         TestNetwork network = TestNetwork.of(3);
         network.campaign(1);
         network.isolate(3);
@@ -119,8 +113,7 @@ final class VoteTest {
     }
 
     @Test
-    @DisplayName("B27 a learner ignores every call to campaign")
-    void b27LearnerIgnoresCalls() {
+    void learnerIgnoresCampaignAndTimeoutNow() {
         TestNetwork network = TestNetwork.of(TestNode.ofMembers(1, LEARNER_2),
                 TestNode.ofMembers(2, LEARNER_2));
         network.campaign(2);

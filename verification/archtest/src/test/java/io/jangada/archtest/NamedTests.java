@@ -53,6 +53,14 @@ final class NamedTests {
         }
     }
 
+    /** Returns each match of {@code pattern} in the tests' sources, as {@code Class: match}. */
+    List<String> find(Pattern pattern) {
+        return sources.entrySet().stream()
+                .flatMap(source -> pattern.matcher(source.getValue()).results()
+                        .map(match -> source.getKey() + ": " + match.group()))
+                .sorted().toList();
+    }
+
     /** The rows of the tables in {@code lines}, without their heads. */
     static List<String> rows(List<String> lines) {
         return Stream.iterate(2, i -> i < lines.size(), i -> i + 1)

@@ -11,14 +11,12 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How values are shown, and helpers: P1, P7, P9, P10. */
+/** How the traces print quorums, entries and refused messages. */
 final class TextTest {
     @Test
-    @DisplayName("P1 the table of a quorum")
-    void p1Table() {
+    void quorumTableRanksVotersByTheirIndex() {
         assertTable("101,102,103", ">    101 1", "x>   102 2", "xx>  103 3");
         assertTable("100,100,100", ">    100 1", ">    100 2", ">    100 3");
         assertTable("100,102,102", ">    100 1", "x>   102 2", "x>   102 3");
@@ -45,8 +43,7 @@ final class TextTest {
     }
 
     @Test
-    @DisplayName("P7 an entry's payload is quoted")
-    void p7Entry() {
+    void entryPayloadIsQuotedAndEscaped() {
         var entry = new Entry(1, 2, EntryType.NORMAL, Bytes.utf8("hello\0world"));
         assertThat(Text.entry(entry)).isEqualTo("1/2 EntryNormal \"hello\\x00world\"");
         assertThat(Quote.quote(Bytes.utf8("\"\\\t é\u007f\u0085")))
@@ -56,8 +53,7 @@ final class TextTest {
     }
 
     @Test
-    @DisplayName("P9 what is local is no message, and only responses need a known sender")
-    void p9LocalAndResponses() {
+    void localEventsAreNotMessagesAndOnlyResponsesNeedAKnownSender() {
         for (Class<?> local : LocalEvent.class.getPermittedSubclasses()) {
             assertThat(Message.class.isAssignableFrom(local)).isFalse();
         }
@@ -84,8 +80,7 @@ final class TextTest {
     }
 
     @Test
-    @DisplayName("P10 an entry without payload counts nothing, term and index name it")
-    void p10Entry() {
+    void emptyEntryHasNoPayloadAndIsIdentifiedByTermAndIndex() {
         var entry = new Entry(2, 3, EntryType.NORMAL, Bytes.EMPTY);
         assertThat(entry.data().size()).isZero();
         assertThat(entry.id()).isEqualTo(new EntryId(2, 3))

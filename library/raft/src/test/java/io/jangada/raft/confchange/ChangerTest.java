@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The calculator of configurations and the bytes of changes: P3, P5, P6. */
+/** How configuration changes are computed and encoded. */
 final class ChangerTest {
     private static final long SEED = 20_261_123;
 
@@ -47,8 +47,7 @@ final class ChangerTest {
     }
 
     @Test
-    @DisplayName("P3 changes one by one and all at once lead to the same configuration")
-    void p3SimpleAndJointAgree() throws ConfChangeException {
+    void simpleAndJointChangesReachTheSameConfiguration() throws ConfChangeException {
         var random = new Random(SEED);
         for (int round = 0; round < 1_000; round++) {
             var first = new ConfChangeSingle(ConfChangeType.ADD_NODE, 1);
@@ -74,8 +73,7 @@ final class ChangerTest {
     }
 
     @Test
-    @DisplayName("P5 a change leaves a joint configuration if it is empty and automatic")
-    void p5LeaveJoint() {
+    void onlyAnEmptyAutomaticChangeLeavesAJointConfiguration() {
         var single = new ConfChangeSingle(ConfChangeType.ADD_NODE, 1);
         for (ConfChangeTransition transition : ConfChangeTransition.values()) {
             for (List<ConfChangeSingle> changes : List.of(List.<ConfChangeSingle>of(),
@@ -91,8 +89,7 @@ final class ChangerTest {
     }
 
     @Test
-    @DisplayName("P6 configuration states are compared whatever the order of ids")
-    void p6Equivalent() {
+    void equivalenceOfConfStatesIgnoresTheOrderOfIds() {
         var state = new ConfState(List.of(1L, 2L), List.of(3L), List.of(1L, 4L), List.of(4L),
                 true);
         assertThat(state.isEquivalentTo(new ConfState(List.of(2L, 1L), List.of(3L),

@@ -29,10 +29,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A synchronous Node's first Readys, of a new group and after a restart: K10, K11 and K18. */
+/** A synchronous Node's first Readys, in a new group and after a restart. */
 final class NodeStartTest {
     private static final ConfState ONE = ConfState.ofVoters(List.of(1L));
 
@@ -82,8 +81,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @DisplayName("K10 a new group begins with the addition of its peers")
-    void k10Bootstrap() {
+    void newGroupsLogBeginsByAddingItsPeers() {
         var storage = new MemoryStorage();
         var raw = new RawNode(config(storage).build());
         raw.bootstrap(List.of(new Peer(1, Bytes.EMPTY)));
@@ -126,8 +124,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @DisplayName("K11 after a restart what is committed is applied")
-    void k11Restart() {
+    void restartedNodeAppliesCommittedEntries() {
         var storage = MemoryStorage.withConfState(ONE);
         storage.append(List.of(entry(1, 1, ""), entry(1, 2, "foo")));
         storage.setHardState(new HardState(1, 0, 1));
@@ -135,8 +132,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @DisplayName("K11 after a restart from a snapshot what follows it is applied")
-    void k11RestartFromSnapshot() throws SnapshotOutOfDateException {
+    void restartedNodeAppliesTheEntriesAfterItsSnapshot() throws SnapshotOutOfDateException {
         var storage = new MemoryStorage();
         storage.applySnapshot(new Snapshot(new EntryId(1, 2), ONE, Bytes.EMPTY));
         storage.append(List.of(entry(1, 3, "foo")));
@@ -178,8 +174,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @DisplayName("K18 a storage that ignores limits does not make the commit index go down")
-    void k18StorageIgnoresLimit() {
+    void commitIndexDoesNotFallIfStorageIgnoresTheSizeLimit() {
         var storage = MemoryStorage.withConfState(ONE);
         var entries = new ArrayList<Entry>();
         for (long index = 1; index <= 10; index++) {

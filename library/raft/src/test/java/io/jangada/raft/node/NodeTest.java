@@ -37,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -231,7 +230,6 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K6 proposals wait until there is a leader, within their bounds")
     void proposalsWaitForALeaderWithinTheirBounds() {
         Node node = node(new NodeLimits(2, 1000, 10, 10, 10, 1000), true);
         for (int i = 0; i < 3; i++) {
@@ -286,7 +284,6 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K1 K9 stop answers everything that waits")
     void stopAnswersEverythingThatWaits() {
         Node node = node(NodeLimits.DEFAULT, true);
         var reads = new ArrayList<ReadOutcome>();
@@ -320,7 +317,6 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K12 in synchronous mode the next Ready comes after advance")
     void synchronousModeHandsOutTheNextReadyAfterAdvance() {
         Node node = node(NodeLimits.DEFAULT, false);
         node.step(new LocalEvent.Campaign());
@@ -347,8 +343,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K1 proposals and messages do not take each other's room")
-    void k1QueuesAreApart() {
+    void proposalsAndMessagesHaveSeparateQueueLimits() {
         Node node = node(new NodeLimits(1, 1000, 1, 3, 10, 1000), true);
         var heartbeat = new Message.Heartbeat(2, 1, 1, 0, 0);
         assertThat(node.step(heartbeat)).isTrue();
@@ -362,8 +357,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K1 a proposal that is withdrawn while it waits is forgotten")
-    void k1WithdrawnProposals() {
+    void proposalWithdrawnWhileWaitingIsNeverAppended() {
         var wanted = new AtomicBoolean(true);
         Node node = node(NodeLimits.DEFAULT, true);
         node.propose(new Proposal(Bytes.utf8("withdrawn")) {
@@ -387,8 +381,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K2 K3 a follower forwards a proposal as it is, once")
-    void k2ProposalIsForwarded() {
+    void followerForwardsAProposalOnceAndUnchanged() {
         Node node = follower(options -> options);
         node.propose(Bytes.utf8("somedata"), outcomes::add);
         runLoop();
@@ -399,8 +392,7 @@ final class NodeTest {
 
     @ParameterizedTest(name = "old kind {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("K2 a change reaches the core as it is, once")
-    void k2ChangeIsForwarded(boolean oldKind) {
+    void followerForwardsAConfChangeOnceAndUnchanged(boolean oldKind) {
         var step = new ConfChangeSingle(ConfChangeType.ADD_NODE, 3);
         ConfChange change = oldKind
                 ? new ConfChange.V1(0, step, Bytes.EMPTY)
@@ -413,8 +405,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K3 with forwarding disabled a follower sends no proposal")
-    void k3ForwardingDisabled() {
+    void followerDropsProposalsIfForwardingIsDisabled() {
         Node node = follower(options -> options.forwardProposals(false));
         node.propose(Bytes.utf8("x"), outcomes::add);
         runLoop();
@@ -428,8 +419,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K5 adding a member twice does no harm")
-    void k5DuplicateAdd() {
+    void addingAMemberTwiceIsHarmless() {
         Node node = leader(NodeLimits.DEFAULT);
         ConfChange one = add(ConfChangeType.ADD_NODE, 1);
         ConfChange two = add(ConfChangeType.ADD_NODE, 2);
@@ -445,8 +435,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K7 who proposes hears that the core dropped it")
-    void k7DroppedByTheCore() {
+    void proposerLearnsThatTheCoreDroppedItsProposal() {
         Node node = leader(NodeLimits.DEFAULT, options -> options.maxUncommittedBytes(8));
         for (int i = 0; i < 2; i++) {
             node.propose(Bytes.utf8("testdata"), outcomes::add);
@@ -457,8 +446,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K8 one tick is one step of the timeout")
-    void k8TickCountsOnce() {
+    void eachTickAdvancesTheElectionTimerByOne() {
         var raw = new RawNode(config(storage).preVote(false).build());
         raw.setRandomizedElectionTimeoutTicks(3);
         var node = new Node(raw, loop::add, NodeLimits.DEFAULT, readies::add);
@@ -471,8 +459,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K9 stop is idempotent, and nothing is known or done afterwards")
-    void k9StopIsIdempotent() {
+    void stopIsIdempotentAndEndsAllWork() {
         Node node = leader(NodeLimits.DEFAULT);
         node.propose(Bytes.utf8("x"), outcomes::add);
         node.stop();
@@ -489,8 +476,7 @@ final class NodeTest {
     }
 
     @Test
-    @DisplayName("K14 applying a change tells the membership")
-    void k14AddLearner() {
+    void applyingAChangeReportsTheNewMembership() {
         Node node = leader(NodeLimits.DEFAULT);
         node.proposeConfChange(add(ConfChangeType.ADD_LEARNER_NODE, 2), outcomes::add);
         settle(node);

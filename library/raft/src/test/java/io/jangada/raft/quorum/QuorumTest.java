@@ -8,7 +8,7 @@ import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Majorities against an oracle that counts: P2. */
+/** Compares the quorum calculations with an oracle that simply counts. */
 final class QuorumTest {
     private static final long SEED = 20_261_123;
 
@@ -35,8 +35,7 @@ final class QuorumTest {
     }
 
     @Test
-    @DisplayName("P2 the committed index is the largest that a majority has reached")
-    void p2CommittedIndex() {
+    void committedIndexIsTheHighestThatAMajorityHasReached() {
         var random = new Random(SEED);
         for (int round = 0; round < 50_000; round++) {
             MajorityConfig first = voters(random);

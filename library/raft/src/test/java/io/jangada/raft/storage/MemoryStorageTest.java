@@ -12,12 +12,11 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The log in memory: group N, and the cut of lists, P8. */
+/** The log in memory, and the size limit on slices of entries. */
 final class MemoryStorageTest {
     private static final int SIZE = entry(1, 1).encodedBytes();
 
@@ -40,8 +39,7 @@ final class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("N1 terms are known from the entry before the first on")
-    void n1Term() throws Exception {
+    void termsAreKnownFromTheLastCompactedEntryToTheLastEntry() throws Exception {
         MemoryStorage storage = storage(5);
         assertThatThrownBy(() -> storage.term(2)).isInstanceOf(CompactedException.class);
         for (long index = 3; index <= 5; index++) {
@@ -51,26 +49,25 @@ final class MemoryStorageTest {
     }
 
     @ParameterizedTest
-    @DisplayName("N2 a range is complete, or cut to the limit but not below one entry")
     @CsvSource({"4,5,100,1", "4,6,100,2", "4,7,100,3", "4,7,0,1", "4,7,2,2", "4,7,2.5,2",
         "4,7,3,3"})
-    void n2Entries(long from, long to, double sizes, int count) throws Exception {
+    void rangeIsCutToTheSizeLimitButKeepsOneEntry(long from, long to, double sizes, int count)
+            throws Exception {
         List<Entry> found = storage(6).entries(from, to, (long) (sizes * SIZE));
         assertThat(found).hasSize(count).first().isEqualTo(entry(from, from));
     }
 
     @ParameterizedTest
-    @DisplayName("N2 a range that begins too low is compacted")
     @CsvSource({"2,6", "3,4"})
-    void n2Compacted(long from, long to) throws Exception {
+    void rangeThatStartsBeforeTheFirstIndexIsRefusedAsCompacted(long from, long to)
+            throws Exception {
         MemoryStorage storage = storage(6);
         assertThatThrownBy(() -> storage.entries(from, to, 100))
                 .isInstanceOf(CompactedException.class);
     }
 
     @Test
-    @DisplayName("N3 first and last index follow appends and compactions")
-    void n3FirstAndLast() throws Exception {
+    void firstAndLastIndexFollowAppendsAndCompactions() throws Exception {
         MemoryStorage storage = storage(5);
         assertThat(storage.lastIndex()).isEqualTo(5);
         storage.append(List.of(entry(6, 6)));
@@ -81,8 +78,7 @@ final class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("N4 a compaction takes its index along")
-    void n4Compact() throws Exception {
+    void compactionDropsTheEntryAtItsIndexButKeepsItsTerm() throws Exception {
         for (long gone : new long[]{2, 3}) {
             MemoryStorage storage = storage(5);
             assertThatThrownBy(() -> storage.compact(gone)).isInstanceOf(CompactedException.class);
@@ -97,10 +93,10 @@ final class MemoryStorageTest {
     }
 
     @ParameterizedTest
-    @DisplayName("N6 an append replaces what follows and leaves out what is compacted")
     @CsvSource({"1,1 2,4 5", "3,3 4 5,4 5", "3,3 6 6,6 6", "3,3 4 5 5,4 5 5", "2,3 3 5,5",
         "4,5,5", "6,5,4 5 5"})
-    void n6Append(long from, String terms, String expected) throws Exception {
+    void appendReplacesLaterEntriesAndSkipsCompactedOnes(long from, String terms, String expected)
+            throws Exception {
         MemoryStorage storage = storage(5);
         var added = new ArrayList<Entry>();
         for (String term : terms.split(" ", -1)) {
@@ -115,8 +111,7 @@ final class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("N7 an older snapshot is refused, one of a configuration alone is not")
-    void n7Snapshot() throws Exception {
+    void acceptsASnapshotAtIndexZeroButRefusesAnOutdatedOne() throws Exception {
         var storage = new MemoryStorage();
         storage.applySnapshot(new Snapshot(EntryId.ZERO, ConfState.ofVoters(List.of(1L)),
                 Bytes.EMPTY));
@@ -127,9 +122,8 @@ final class MemoryStorageTest {
     }
 
     @ParameterizedTest
-    @DisplayName("P8 a list is cut to the limit but not below one entry")
     @CsvSource({"1000000,3", "0,1", "2,2", "2.9,2", "3,3"})
-    void p8Slice(double sizes, int count) {
+    void sliceIsCutToTheSizeLimitButKeepsOneEntry(double sizes, int count) {
         List<Entry> entries = List.of(entry(4, 4), entry(5, 5), entry(6, 6));
         assertThat(EntrySlices.slice(entries, 0, 3, (long) (sizes * SIZE))).hasSize(count);
         assertThat(EntrySlices.slice(entries, 0, 3, Long.MAX_VALUE)).hasSize(3);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The window of appends under way: group O. */
+/** The window of appends in flight. */
 final class InflightsTest {
     private static void add(Inflights inflights, int from, int to) {
         for (int i = from; i < to; i++) {
@@ -25,8 +25,7 @@ final class InflightsTest {
     }
 
     @Test
-    @DisplayName("O1 counts appends and bytes")
-    void o1Add() {
+    void countsAppendsAndTheirBytes() {
         var inflights = new Inflights(10, 0);
         add(inflights, 0, 5);
         assertHolds(inflights, 5, 510);
@@ -36,8 +35,7 @@ final class InflightsTest {
     }
 
     @Test
-    @DisplayName("O1 counts the same when the ring wraps")
-    void o1AddWrapped() {
+    void countsStayRightWhenTheRingWraps() {
         var inflights = new Inflights(10, 0);
         for (int i = 0; i < 6; i++) {
             inflights.add(-6 + i, 1);
@@ -53,8 +51,7 @@ final class InflightsTest {
     }
 
     @Test
-    @DisplayName("O2 acknowledgements free the oldest")
-    void o2Free() {
+    void acknowledgementFreesAllAppendsUpToItsIndex() {
         var inflights = new Inflights(10, 0);
         add(inflights, 0, 10);
         inflights.freeTo(0);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a leader knows of one member: group O. */
+/** The leader's view of one member's log. */
 final class ProgressTest {
     private static Progress progress(long match, long next, int window) {
         var progress = new Progress(next, new Inflights(window, 0), false);
@@ -18,8 +18,7 @@ final class ProgressTest {
     }
 
     @Test
-    @DisplayName("O5 the text has all parts in their order")
-    void o5Text() {
+    void toStringListsStateIndexesAndFlagsInOrder() {
         Progress progress = progress(1, 2, 1);
         progress.setLearner(true);
         progress.becomeSnapshot(123);
@@ -29,9 +28,8 @@ final class ProgressTest {
     }
 
     @ParameterizedTest
-    @DisplayName("O6 a snapshot pauses always, else the flag decides")
     @EnumSource(ProgressState.class)
-    void o6Paused(ProgressState state) {
+    void isPausedDuringASnapshotOrWhileTheFlowIsPaused(ProgressState state) {
         Progress progress = progress(1, 2, 8);
         switch (state) {
             case PROBE -> progress.becomeProbe();
@@ -44,8 +42,7 @@ final class ProgressTest {
     }
 
     @Test
-    @DisplayName("O7 a lowered next and a raised match resume")
-    void o7Resume() {
+    void loweringNextOrRaisingMatchResumesTheFlow() {
         Progress progress = progress(0, 2, 8);
         progress.setFlowPaused(true);
         assertThat(progress.maybeDecreaseTo(1, 1)).isTrue();
@@ -56,9 +53,9 @@ final class ProgressTest {
     }
 
     @ParameterizedTest
-    @DisplayName("O8 probing starts behind what matches, or behind the snapshot")
     @CsvSource({"REPLICATE,0,2", "SNAPSHOT,10,11", "SNAPSHOT,0,2"})
-    void o8BecomeProbe(ProgressState from, long pending, long next) {
+    void probingStartsAfterMatchOrAfterThePendingSnapshot(ProgressState from, long pending,
+            long next) {
         Progress progress = progress(1, 5, 8);
         if (from == ProgressState.REPLICATE) {
             progress.becomeReplicate();
@@ -77,8 +74,7 @@ final class ProgressTest {
     }
 
     @Test
-    @DisplayName("O9 replicating starts behind what matches, a snapshot stays pending")
-    void o9Become() {
+    void replicationStartsAfterMatchAndASnapshotKeepsMatch() {
         Progress progress = progress(1, 5, 8);
         progress.becomeReplicate();
         assertThat(progress.next()).isEqualTo(2);
@@ -89,9 +85,8 @@ final class ProgressTest {
     }
 
     @ParameterizedTest
-    @DisplayName("O10 an acknowledgement raises match and next, never lowers them")
     @CsvSource({"2,false,3,5", "3,false,3,5", "4,true,4,5", "5,true,5,6"})
-    void o10Update(long index, boolean news, long match, long next) {
+    void acknowledgementNeverLowersMatchOrNext(long index, boolean news, long match, long next) {
         Progress progress = progress(3, 5, 8);
         assertThat(progress.maybeUpdate(index)).isEqualTo(news);
         assertThat(progress.match()).isEqualTo(match);

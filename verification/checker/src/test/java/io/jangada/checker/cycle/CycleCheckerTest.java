@@ -49,7 +49,7 @@ class CycleCheckerTest {
     }
 
     @Test
-    void g0() {
+    void writesAgainstRealTimeOrderFormAG0Cycle() {
         // Revisions order all keys alike: without the clock there is none.
         var built = new Histories()
                 .at(10, 50, txn(write("a"), write("b")), wrote(2, 2))
@@ -61,7 +61,7 @@ class CycleCheckerTest {
     }
 
     @Test
-    void g1c() {
+    void readingEachOthersWritesFormsAG1cCycle() {
         // Each read what the other wrote.
         cycle(ViolationKind.CYCLE_G1C, 2, new Histories()
                 .at(10, 50, txn(write("a"), read("b")), new Response.Txn(2, true,
@@ -71,7 +71,7 @@ class CycleCheckerTest {
     }
 
     @Test
-    void gSingle() {
+    void readSkewFormsAGSingleCycle() {
         // One saw a part of the other: b as written, a as before.
         cycle(ViolationKind.CYCLE_G_SINGLE, 2, new Histories()
                 .at(10, 50, new Request.Put(Bytes.utf8("a"), Bytes.utf8("0")), new Response.Put(1))
@@ -82,7 +82,7 @@ class CycleCheckerTest {
     }
 
     @Test
-    void g2() {
+    void writeSkewFormsAG2Cycle() {
         // Write skew: each read what the other was about to replace.
         cycle(ViolationKind.CYCLE_G2, 2, new Histories()
                 .at(10, 50, write("a"), new Response.Put(2))
