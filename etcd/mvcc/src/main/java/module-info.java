@@ -3,8 +3,8 @@
 module io.jangada.mvcc {
     // Annotations for compilers and readers; they have no effect at run time.
     requires static org.jspecify;
-    // Keys and values are ByteStrings of this library. It is no module, so the name comes from its
-    // manifest.
+    // Keys and values are ByteStrings of this library. It has no module descriptor, so the name
+    // comes from its manifest.
     requires transitive com.google.protobuf;
 
     exports io.jangada.mvcc;

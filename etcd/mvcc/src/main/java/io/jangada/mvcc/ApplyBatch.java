@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * afterwards. At most one transaction is open at a time.
  */
 public final class ApplyBatch {
-    /**
-     * The memory that an event takes in addition to its key and values, with the rows of its
-     * change.
-     */
+    /** The memory that an event and its rows take, not counting the key and the values. */
     private static final int EVENT_OVERHEAD_BYTES = 500;
 
     private final MvccStore store;
@@ -33,7 +30,7 @@ public final class ApplyBatch {
     private KeyCounts counts;
     private int countedChanges;
     private long eventBytes;
-    /** The two parts of the {@link Usage} that this batch adds. */
+    /** The history bytes and the leases that this batch adds to the {@link Usage}. */
     private long historyBytes;
     private long leases;
     private long revision;
@@ -82,7 +79,7 @@ public final class ApplyBatch {
      * Compacts the history before {@code upToRevision}. Later
      * {@linkplain MvccStore#compactStep steps} delete the rows.
      *
-     * @throws CompactedException if history is already compacted up to there
+     * @throws CompactedException if history is already compacted up to that revision
      * @throws FutureRevisionException if the revision does not exist yet
      */
     public void compact(long upToRevision) {
@@ -98,26 +95,26 @@ public final class ApplyBatch {
     }
 
     /**
-     * Stores {@code value} under {@code name} for the owner, such as the applied index, members or
-     * users.
+     * Stores {@code value} as the metadata {@code name}. The store's owner keeps data such as the
+     * applied index, members and users there.
      */
     public void putMeta(ByteString name, ByteString value) {
         checkLive();
         pending.put(Table.META, Rows.ownerMeta(name), value);
     }
 
-    /** Deletes the owner's value {@code name}. */
+    /** Deletes the metadata {@code name}. */
     public void deleteMeta(ByteString name) {
         checkLive();
         pending.delete(Table.META, Rows.ownerMeta(name));
     }
 
-    /** The owner's value {@code name}, with this batch's changes. */
+    /** The metadata stored under {@code name}, including this batch's changes. */
     public Optional<ByteString> meta(ByteString name) {
         return reads().meta(name);
     }
 
-    /** The owner's values whose names start with {@code prefix}, with this batch's changes. */
+    /** The metadata whose names start with {@code prefix}, including this batch's changes. */
     public NavigableMap<ByteString, ByteString> metaByPrefix(ByteString prefix) {
         return reads().metaByPrefix(prefix);
     }
@@ -130,7 +127,10 @@ public final class ApplyBatch {
         return reads().leaseKeys(id);
     }
 
-    /** The same keys, for a lease whose keys may not fit into memory. The batch must not change while the caller iterates. */
+    /**
+     * Like {@link #leaseKeys}, for a lease whose keys may not fit into memory. The batch must not
+     * change while the caller iterates.
+     */
     public Iterable<ByteString> leaseKeysByPage(long id) {
         return reads().leaseKeysByPage(id);
     }

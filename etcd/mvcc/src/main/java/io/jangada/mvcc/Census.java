@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * Counts the {@link Usage} of one state row by row, while the apply loop continues. Later changes
- * are counted exactly, so the error that it finds in that state is the error in all later ones.
+ * Counts the {@link Usage} of one state row by row, while the apply loop continues. The store
+ * tracks later changes exactly, so a correction for that state also holds for all later states.
  *
  * <p>The apply loop creates it, another thread {@linkplain #run runs} it, and any thread may
  * {@linkplain #cancel cancel} it.
@@ -22,7 +22,10 @@ final class Census {
     /** Written by the apply loop, read by the counting thread. */
     private volatile boolean isCancelled;
 
-    /** Checks {@code live}, which must belong to {@code base} now. The census closes {@code base}. */
+    /**
+     * Prepares to check {@code live}, which must currently describe {@code base}. The census closes
+     * {@code base}.
+     */
     Census(ReadView base, LiveBytes live) {
         this.base = base;
         this.assumed = live.usage();
@@ -39,7 +42,8 @@ final class Census {
                     sum(Table.LEASE, lease -> 1));
             return isCancelled ? Optional.empty() : Optional.of(counted.minus(assumed));
         } catch (BackendException | CorruptStoreException unreadable) {
-            // The backend's owner learns of this by itself, and so does each caller that reads the row.
+            // No need to report this: the backend's owner learns of it anyway, as does any reader
+            // of the row.
             return Optional.empty();
         }
     }

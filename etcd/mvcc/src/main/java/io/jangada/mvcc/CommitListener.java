@@ -3,16 +3,19 @@ package io.jangada.mvcc;
 
 import java.util.List;
 
-/** Learns which changes have become visible. Called on the apply loop; must not block. */
+/** Receives the store's changes once they are visible. Called on the apply loop; must not block. */
 public interface CommitListener {
     /**
-     * A batch is committed and visible.
+     * Called when a batch is committed and visible.
      *
-     * @param changes its revisions that changed keys, in ascending order; often none
+     * @param changes the batch's revisions that changed keys, in ascending order; often none
      * @param revision the store's new revision
      */
     void committed(List<RevisionEvents> changes, long revision);
 
-    /** A state at {@code revision} has replaced the whole state. */
+    /**
+     * Called when a restore or an import has replaced the whole state. The store is now at
+     * {@code revision}.
+     */
     void restored(long revision);
 }

@@ -24,14 +24,14 @@ import java.util.concurrent.atomic.LongAdder;
  * <li>A version up to C is obsolete if its key has a later one up to C. Usually, the link of that
  * later change names it. So it is deleted when the compactor reads the later change: in this
  * compaction, or in an earlier one if the later change is up to F.
- * <li>The link does not name the previous version only if the chain has started again, after a
- * tombstone before the compact revision of that time. A tombstone needs no link. One before F was
- * deleted by the compaction that finished F. One at or after F is read by this compaction, which
- * includes F itself.
- * <li>A read at C or later starts in CURRENT, or at a milestone after its revision. Of the versions
- * up to C, it reads only the newest one, if that is a put, and this one is never deleted. A link
- * may name a deleted row. But then that row is obsolete for every allowed read, or it is a
- * tombstone, which is never read.
+ * <li>A link omits the previous version only if the chain has restarted, after a tombstone older
+ * than the compact revision of that time. The compactor needs no link to find such a tombstone.
+ * If it is before F, the compaction at F has deleted it. Otherwise this compaction reads it,
+ * because the scan includes F itself.
+ * <li>A read at C or later starts in CURRENT, or at a milestone after its revision. The only
+ * version up to C that it may read is the newest, if that is a put, and the compactor never
+ * deletes such a put. A link may name a deleted row. But then that row is obsolete for every
+ * allowed read, or it is a tombstone, which is never read.
  * <li>The compactor deletes a tombstone from CURRENT only if it is still the latest change of its
  * key. A later put starts the chain again in any case ({@link Link#next}).
  * <li>Every step is one atomic batch that may be repeated, and that does not change the results of
@@ -42,13 +42,18 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class Compactor {
     /**
-     * After this number of deleted keys, the backend must remove its deletion marks. Reading over
-     * so many takes about a millisecond.
+     * A compaction that ends with this many keys deleted asks the backend to remove its deletion
+     * marks. Skipping that many marks costs a reader about a millisecond.
      */
     private static final int KEYS_BEFORE_DROPPING = 2_000;
-    /** The same limit during a compaction, which may take long. */
+    /**
+     * The threshold that applies while a compaction is still running, which may take a long time.
+     */
     private static final int KEYS_BEFORE_DROPPING_MEANWHILE = 100_000;
-    /** A step ends once it has read so much of the versions that it deletes. They may be long. */
+    /**
+     * A step ends once it has looked up this many bytes of obsolete versions, since values may be
+     * large.
+     */
     static final int LOOKED_UP_BYTES_MAX = 4 << 20;
 
     private final Backend backend;
@@ -56,7 +61,7 @@ final class Compactor {
     private final LiveBytes live;
     private final ReplacedBytes replaced = new ReplacedBytes();
     private ByteString position;
-    /** The bytes of the history that the current step frees, and the part that it had to look up. */
+    /** The history bytes that the current step frees, and how many of them it had to look up. */
     private long freedBytes;
     private long lookedUpBytes;
     /** The keys whose rows in CURRENT the last step has deleted. */
@@ -68,14 +73,14 @@ final class Compactor {
     private long target;
     /** Written by the apply loop, read by any thread. */
     private volatile long finishedRevision;
-    /** The number of deleted revisions of keys. Any thread. */
+    /** The number of key versions deleted so far. Any thread may read it. */
     private final LongAdder deletedRows = new LongAdder();
 
     /**
-     * Deletes rows of {@code backend}.
+     * Creates a compactor for {@code backend}.
      *
-     * @param cache follows each deletion
-     * @param live follows each deletion, too
+     * @param cache the cache to update after each step
+     * @param live the usage to reduce by the bytes that each step frees
      * @param reads the current state of the backend
      */
     Compactor(Backend backend, LatestCache cache, LiveBytes live, Reads reads) {
@@ -98,7 +103,10 @@ final class Compactor {
         return finishedRevision;
     }
 
-    /** Transactions note here what they replace. */
+    /**
+     * The record to which transactions add the size of the key-values that they overwrite or
+     * delete.
+     */
     ReplacedBytes replaced() {
         return replaced;
     }
@@ -108,7 +116,7 @@ final class Compactor {
         return dropped;
     }
 
-    /** The number of deleted revisions of keys. */
+    /** The number of key versions deleted so far. */
     long deletedRows() {
         return deletedRows.sum();
     }
@@ -145,7 +153,10 @@ final class Compactor {
         return target != finishedRevision || reads.compactRevision() != finishedRevision;
     }
 
-    /* A step ends only between spans, so that the live bytes are exact after each step. */
+    /**
+     * Collects the deletions of one step, and returns whether it reached the target. It never stops
+     * inside a span of {@link ReplacedBytes}, so the live bytes are exact after each step.
+     */
     private boolean walk(Reads reads, int rowsMax, Batch deletes) {
         freedBytes = 0;
         lookedUpBytes = 0;
@@ -175,7 +186,10 @@ final class Compactor {
         }
     }
 
-    /* Reads only the head of each row. It has nearly all that is needed, and values may be long. */
+    /*
+     * Deletes the rows that one change makes obsolete. Values may be large, so this reads the whole
+     * row only if it needs the key.
+     */
     private void walkOver(Link link, Cursor changes, Reads reads, Batch deletes) {
         ChangeId change = link.id();
         if (!link.previous().isNone()) {
@@ -197,9 +211,10 @@ final class Compactor {
         return !change.isPut() && change.main() >= finishedRevision && change.main() < target;
     }
 
-    /*
-     * A span has counted its replaced puts, and a dropped tombstone has counted itself. The row is
-     * missing if the last compaction, or this one before a restart, has deleted it.
+    /**
+     * Adds the size of {@code previous} to the freed bytes, unless it is already counted: a span
+     * includes the puts that it replaced, and {@link #walkOver} counts dropped tombstones. The row
+     * is missing if the last compaction deleted it, or this one did before a restart.
      */
     private void countPrevious(ChangeId previous, boolean isInSpan, Reads reads) {
         if (previous.isNone() || isDropped(previous) || (isInSpan && previous.isPut())) {

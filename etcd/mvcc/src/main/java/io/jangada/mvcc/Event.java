@@ -10,8 +10,8 @@ public final class Event {
     private final KeyValue keyValue;
     private final @Nullable KeyValue previous;
     /**
-     * The previous change, if this event does not have the previous key-value itself. History has
-     * that.
+     * The position of the previous change in history; set if this event does not carry the previous
+     * key-value.
      */
     private final @Nullable ChangeId previousChange;
 
@@ -49,7 +49,7 @@ public final class Event {
     /**
      * The key-value before this revision, if there was one. It is never from an earlier change of
      * the same revision. A put that creates the key has none, even if the same revision deleted the
-     * key before (etcd: IsCreateEvent). A watcher that has not asked for it may get it or not. A
+     * key before (etcd: IsCreateEvent). A watcher that has not asked for it may still get it. A
      * watcher that has asked for it gets it, unless it is compacted or the revision has
      * {@linkplain WatchLimits too much data}.
      */
@@ -79,7 +79,7 @@ public final class Event {
         return new Event(type, keyValue, before.orElse(null), previousChange);
     }
 
-    /** This event without values and the previous key-value, which takes less memory. */
+    /** A copy without the value and the previous key-value, to save memory. */
     Event withoutValues() {
         return new Event(type, keyValue.keyOnly(), null, null);
     }

@@ -9,9 +9,9 @@ import java.util.zip.CRC32C;
 /**
  * The hash by which members compare their histories (etcd: HashKV).
  *
- * <p>It covers every revision after the compact revision. Of the revisions before, it covers those
- * that are the newest of their key at the hashed revision. So it does not depend on the progress of
- * deleting compacted rows. If no key exists at the hashed revision, it covers the revisions that
+ * <p>It covers every change after the compact revision. It covers an older change only if that is
+ * the newest of its key at the hashed revision. So the hash does not depend on how many compacted
+ * rows are already deleted. If no key exists at the hashed revision, it covers the changes that
  * compaction keeps.
  */
 final class HistoryHash {
@@ -20,7 +20,7 @@ final class HistoryHash {
     private HistoryHash() {}
 
     static KvHash of(Reads reads, long asked) {
-        if (asked < 0) { // No revision is that old.
+        if (asked < 0) { // The history up to a negative revision is empty.
             CRC32C nothing = new CRC32C();
             nothing.update(BUCKET.asReadOnlyByteBuffer());
             return new KvHash(nothing.getValue(), reads.compactRevision(), asked,

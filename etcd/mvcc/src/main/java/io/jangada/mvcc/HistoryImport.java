@@ -11,12 +11,12 @@ import io.jangada.mvcc.backend.Table;
 import java.util.Optional;
 
 /**
- * Fills a store with the history, leases and metadata of another one, which may be etcd's. The
+ * Fills a store with the history, leases and metadata of another store, which may be etcd's. The
  * changes come from {@link ReadView#history}. {@link MvccStore#importHistory} creates this object
  * and first empties the store.
  *
  * <p>The same calls create the same rows. Each key's chain begins with its first imported change
- * and never starts again, so that this store can finish a compaction that the other one has begun.
+ * and never restarts, so that this store can finish a compaction that the source store has begun.
  *
  * <p>Belongs to the apply loop, or to the only thread that uses the store. {@link #finish} must end
  * the import; otherwise the store opens empty.
@@ -135,7 +135,7 @@ public final class HistoryImport implements AutoCloseable {
     }
 
     /**
-     * Adds a lease. The changes of keys tell which keys are attached to it.
+     * Adds a lease. Its keys follow from the imported changes, which carry their lease IDs.
      *
      * @throws IllegalArgumentException if its ID is 0
      */
@@ -149,7 +149,7 @@ public final class HistoryImport implements AutoCloseable {
         flushIfFull();
     }
 
-    /** Stores {@code value} under {@code name} for the owner. */
+    /** Stores {@code value} as the owner's metadata {@code name}. */
     public void putMeta(ByteString name, ByteString value) {
         checkLive();
         pending.put(Table.META, Rows.ownerMeta(name), value);
@@ -190,7 +190,7 @@ public final class HistoryImport implements AutoCloseable {
      *     never compacted
      * @param finishedCompactRevision the compact revision whose obsolete changes were not
      *     imported, at most {@code compactRevision}; -1 if none
-     * @throws IllegalArgumentException if these numbers do not fit
+     * @throws IllegalArgumentException if the revisions violate these bounds
      */
     public void finish(long revision, long compactRevision, long finishedCompactRevision) {
         checkLive();
@@ -218,8 +218,8 @@ public final class HistoryImport implements AutoCloseable {
     }
 
     /**
-     * Gives up an import that has not finished. Until then, it keeps the backend's files open, even
-     * after the store is closed. Idempotent.
+     * Abandons the import unless it has finished. An open import keeps the backend's files open,
+     * even after the store is closed. Idempotent.
      */
     @Override
     public void close() {
@@ -228,8 +228,8 @@ public final class HistoryImport implements AutoCloseable {
     }
 
     /**
-     * A key may name a lease that has ended without it, because etcd's leader may have changed
-     * meanwhile.
+     * Detaches keys from leases that were not imported. In etcd, a key can outlive its lease if the
+     * leader changes.
      */
     private void dropStrayLeaseKeys() {
         try (Cursor rows = written.cursor(Table.LEASE_KEYS, ByteString.EMPTY,

@@ -21,7 +21,7 @@ record HistorySlice(long fromRevision, List<RevisionEvents> changes, long nextRe
         changes = List.copyOf(changes);
     }
 
-    /** A slice without revisions, before {@code revision}. */
+    /** An empty slice that begins and ends at {@code revision}. */
     static HistorySlice empty(long revision) {
         return new HistorySlice(revision, List.of(), revision, 0);
     }

@@ -13,15 +13,15 @@ import java.util.OptionalLong;
 
 /**
  * The number of keys in one state of the store, for each section of the table of keys. To count a
- * range, it adds the sums of the sections inside the range, and reads the rows of the sections at
- * both ends. Immutable.
+ * range, this class adds up the sections that lie inside the range, and reads rows only in the two
+ * sections at its ends. Immutable.
  *
  * <p>Initially, the count of a section is unknown, and its rows must be read. A {@link KeySurvey}
- * counts these sections, and splits those that have grown too long. Commits keep the sums exact,
+ * counts these sections, and splits those that have grown too long. Commits keep the counts exact,
  * because each event says whether it creates or deletes its key. {@link StoredCounts} keeps them
  * for the next start.
  *
- * <p>The number of sections is limited, so that a commit may copy the sums.
+ * <p>The number of sections is limited, so that a commit can afford to copy the counts.
  */
 final class KeyCounts {
     /**
@@ -109,8 +109,8 @@ final class KeyCounts {
     }
 
     /*
-     * If a section cannot be split, the next survey comes when it has doubled. Otherwise, surveys
-     * would repeat without end.
+     * Whether a section needs to be split. If the last survey could not split it, it must first
+     * double in size; otherwise surveys would repeat forever.
      */
     private static boolean isLong(int rows, int surveyedRows, int sectionRows) {
         return rows > 2L * Math.max(surveyedRows, sectionRows);
@@ -176,7 +176,7 @@ final class KeyCounts {
         return changed.counts();
     }
 
-    /** The counts after {@code changes}. This copies the sums only once. */
+    /** The counts after {@code changes}. This copies the arrays only once. */
     KeyCounts afterAll(List<RevisionEvents> changes) {
         Changed changed = new Changed(this);
         for (int i = 0; i < changes.size(); i++) {
@@ -203,7 +203,7 @@ final class KeyCounts {
         return changed.counts();
     }
 
-    /** Copies the sums at the first change. */
+    /** Builds updated counts. It copies the arrays only when the first count changes. */
     private static final class Changed {
         private final KeyCounts before;
         private KeyCounts after;
@@ -251,7 +251,8 @@ final class KeyCounts {
     }
 
     /**
-     * The counts after {@code parts} have replaced the section that begins with the first of them.
+     * The counts after a section is split into {@code parts}. The first part starts where that
+     * section did.
      */
     KeyCounts with(List<Section> parts) {
         int replaced = section(parts.getFirst().start);

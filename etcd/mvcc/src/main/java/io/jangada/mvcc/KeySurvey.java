@@ -11,29 +11,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a section of the table of keys into shorter ones and counts their keys, while the apply
- * loop continues.
+ * Splits a section of the table of keys into shorter sections and counts their keys, while the
+ * apply loop continues.
  *
- * <p>The apply loop creates it. Another thread {@linkplain #run reads} the section. Meanwhile, the
- * apply loop {@linkplain #follow notes} the changes of its keys, and at the end takes the
- * {@link #result}.
+ * <p>The apply loop creates the survey, and another thread {@linkplain #run reads} the section.
+ * Meanwhile, the apply loop {@linkplain #follow records} changes to the section's keys. At the end,
+ * it takes the {@link #result}.
  */
 final class KeySurvey implements Runnable {
     /**
-     * The greatest number of rows that one survey reads. It reads more only if the keys are too
-     * similar to split them.
+     * The maximum number of rows that one survey reads. It reads more only if the keys are too
+     * similar to split the section.
      */
     static final int ROWS_MAX = 8_192;
-    /** The greatest number of noted changes; after more, the survey is given up. */
+    /**
+     * The maximum number of recorded changes. If there are more, the survey's result is discarded.
+     */
     static final int CHANGES_MAX = 20_000;
-    /** The greatest size of a section's start, which stays in memory. */
+    /** The maximum length of a section's start key, which stays in memory. */
     private static final int START_BYTES_MAX = 256;
 
     private final ReadView base;
     private final ByteString from;
     private final ByteString to;
     private final int sectionRows;
-    /** The events since the begin that created or deleted keys. Belongs to the apply loop. */
+    /**
+     * The events that created or deleted keys since the survey began. Belongs to the apply loop.
+     */
     private final List<Event> meanwhile = new ArrayList<>();
     /**
      * The new sections; empty if the survey has failed. The reading thread writes this before it
@@ -42,8 +46,8 @@ final class KeySurvey implements Runnable {
     private List<Section> found = List.of();
 
     /**
-     * Surveys the section that {@code counts} name. The survey closes {@code base}, the state to
-     * which the counts belong.
+     * Surveys the section of {@code counts} that needs it. The survey closes {@code base}, the
+     * state to which the counts belong.
      */
     KeySurvey(ReadView base, KeyCounts counts) {
         this.base = base;
@@ -52,7 +56,7 @@ final class KeySurvey implements Runnable {
         this.sectionRows = counts.sectionRows();
     }
 
-    /** Notes {@code changes}, which were committed since the begin. */
+    /** Records {@code changes}, which were committed after the survey began. */
     void follow(List<RevisionEvents> changes) {
         for (RevisionEvents change : changes) {
             for (Event event : change.events()) {
@@ -107,8 +111,8 @@ final class KeySurvey implements Runnable {
     }
 
     /**
-     * The number of bytes that {@code key} has in common with the previous key. One byte more is
-     * enough for the start of a section.
+     * The length of the prefix that {@code key} shares with the previous key. A prefix one byte
+     * longer separates the two, so it can start a section.
      */
     private static int sameBytes(ByteString before, ByteString key) {
         int most = Math.min(before.size(), START_BYTES_MAX);
@@ -120,8 +124,8 @@ final class KeySurvey implements Runnable {
     }
 
     /**
-     * The result in {@code counts}, with the changes since the begin. Returns {@code counts} itself
-     * if there is no result.
+     * Returns {@code counts} with the new sections, updated by the recorded changes. Returns
+     * {@code counts} unchanged if the survey failed or saw too many changes.
      */
     KeyCounts result(KeyCounts counts) {
         return found.isEmpty() || meanwhile.size() > CHANGES_MAX

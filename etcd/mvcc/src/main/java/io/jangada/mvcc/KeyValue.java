@@ -11,7 +11,7 @@ import java.io.IOException;
  * A key with its value, revisions, version and lease. Immutable.
  *
  * <p>For a deletion, it only has the key and the revision of the deletion. The encoding is etcd's
- * {@code mvccpb.KeyValue}, byte for byte, because it enters the hashes of a store.
+ * {@code mvccpb.KeyValue}, byte for byte, because the store's hashes include it.
  *
  * @param key the key, never empty
  * @param createRevision the revision that created the key
@@ -56,7 +56,9 @@ public record KeyValue(ByteString key, long createRevision, long modRevision, lo
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    /** Writes the {@linkplain #encode encoding}, of {@link #encodedBytes}. */
+    /**
+     * Writes the {@linkplain #encode encoding} to {@code out}. Its length is {@link #encodedBytes}.
+     */
     public void writeTo(CodedOutputStream out) throws IOException {
         writeBytes(out, KEY, key);
         writeNumber(out, CREATE_REVISION, createRevision);

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the rows in CURRENT that transactions have read or written most recently. So a put to
- * a key in use need not read the backend for the previous value, nor does a read of that key.
+ * A cache of the rows in CURRENT that transactions have read or written most recently. It saves a
+ * backend read for each get of a busy key, and for each put, which needs the previous value.
  *
  * <p>Invariant: for each cached row, including the fact that there is no row, the cache matches the
  * backend after the last {@link #written} batch. It never sees batches that were not written. After
@@ -25,20 +25,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the apply loop changes the cache, under the write lock. Other threads use {@link #shared}
  * and never wait: if the lock is taken, they read the backend.
  *
- * <p>Rows are stored one after the other in pages, and a new page replaces the oldest one. So a
- * cached row is not an object, which each young collection would have to copy. A row that fits
- * into the place of its key's cached row overwrites it, so a few busy keys take few pages.
+ * <p>Rows are stored one after the other in pages, and a new page replaces the oldest one. This
+ * avoids an object per row, which each young garbage collection would have to copy. A new row
+ * overwrites its key's cached row if it fits there, so a few busy keys take few pages.
  */
 final class LatestCache {
-    /** The greatest size of a cached row with its key. */
+    /** The maximum size of a cached row, including its key and header. */
     static final int ROW_BYTES_MAX = 4 << 10;
     private static final int PAGE_BITS = 16;
     private static final int PAGES_MIN = 4;
-    /** There is one slot for this number of bytes. */
+    /** The cache has one slot for every so many bytes of its capacity. */
     private static final int BYTES_A_SLOT = 256;
-    /** A key may use any slot of its set. If all are taken, it takes that of the oldest row. */
+    /**
+     * The number of slots in a set. A key may use any slot of its set; if all are taken, it evicts
+     * the oldest row.
+     */
     private static final int SET_SLOTS = 4;
-    /** The lengths of the key, of the row and of its whole place. They precede each row. */
+    /**
+     * The size of the header before each row: the lengths of the key, the row and the space
+     * reserved for them.
+     */
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
     private static final int ROOM_AT = 2 * Integer.BYTES;
     private static final int NO_ROW = -1;
@@ -52,7 +58,10 @@ final class LatestCache {
      * it; 0 if the slot is empty.
      */
     private final long[] slots;
-    /** The hash of the key in each slot. Of two keys with one hash, only the later one is cached. */
+    /**
+     * The hash of the key in each slot. If two keys have the same hash, only the later key is
+     * cached.
+     */
     private final int[] hashes;
     /** The number of the page that receives new rows, counted from 1. */
     private long pageNumber = 1;
@@ -74,13 +83,16 @@ final class LatestCache {
         return new Reader(this, state);
     }
 
-    /** The number of the backend's state that the cache matches. Each change of the backend raises it. */
+    /**
+     * Identifies the backend state that the cache matches. It increases with each change to the
+     * backend.
+     */
     long version() {
         return version;
     }
 
     /**
-     * A reader of {@code state} for any thread. It uses the cache only while that is at
+     * A reader of {@code state} for any thread. It uses the cache only while the cache is at
      * {@code stateVersion}, and adds no rows.
      */
     BackendReader shared(BackendReader state, long stateVersion) {
@@ -204,7 +216,7 @@ final class LatestCache {
         row.ifPresent(bytes -> bytes.copyTo(page));
     }
 
-    /** Gives {@code key} a new place of {@code bytes}, and returns it. */
+    /** Reserves {@code bytes} for {@code key} in the newest page, and returns the position. */
     private long append(ByteString key, int bytes) {
         if (used + bytes > pageBytes) {
             pageNumber++;
@@ -225,7 +237,9 @@ final class LatestCache {
         }
     }
 
-    /** The slot with the hash of {@code key}; if there is none, the one to take. */
+    /**
+     * The slot that holds the hash of {@code key}, or else an empty or the oldest slot of its set.
+     */
     private int slot(ByteString key) {
         int hash = key.hashCode();
         int first = SET_SLOTS * Math.floorMod(hash, slots.length / SET_SLOTS);

@@ -25,7 +25,10 @@ public record Lease(long id, long ttlSeconds) {
         return encode(0, 0);
     }
 
-    /** The same, with a checkpoint and a field of our own for {@code grantIndex}. Leaves out each that is 0. */
+    /**
+     * Like {@link #encode()}, with a checkpoint and a {@code grantIndex} field that etcd lacks.
+     * Either is omitted if it is 0.
+     */
     ByteString encode(long grantIndex, long remainingSeconds) {
         byte[] bytes = new byte[CodedOutputStream.computeInt64Size(ID, id)
                 + CodedOutputStream.computeInt64Size(TTL, ttlSeconds)

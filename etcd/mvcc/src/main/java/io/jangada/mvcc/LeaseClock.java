@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
  * applied.
  *
  * <p>Belongs to one loop. The caller passes the time, in nanoseconds of any clock that never goes
- * back. Without {@linkplain #promote promotion}, it has no deadlines and returns no results.
+ * back. Until it is {@linkplain #promote promoted}, the lease clock has no deadlines and returns no
+ * results.
  */
 public final class LeaseClock {
     private final long retryNanos;
@@ -35,7 +36,7 @@ public final class LeaseClock {
     }
 
     /**
-     * Starts without being promoted.
+     * Creates a clock that is not promoted yet.
      *
      * @param retryNanos the time after which an expired lease is reported again, if it still
      *     exists
@@ -50,7 +51,7 @@ public final class LeaseClock {
     /**
      * Restarts all leases. A new leader does this, because it does not know earlier renewals.
      *
-     * @param extendNanos additional time for each lease, for the time without a leader
+     * @param extendNanos extra time for each lease, to make up for the time without a leader
      */
     public void promote(Collection<Lease> leases, long nowNanos, long extendNanos) {
         demote();
@@ -61,8 +62,8 @@ public final class LeaseClock {
     }
 
     /**
-     * Extends all leases by {@code nanos}, except those that were reported as expired. For a time
-     * in which this member could not receive renewals.
+     * Extends all leases by {@code nanos}, except those that were reported as expired. This makes
+     * up for a period in which this member could not receive renewals.
      */
     public void postpone(long nanos) {
         for (Deadline one : List.copyOf(byTime)) {

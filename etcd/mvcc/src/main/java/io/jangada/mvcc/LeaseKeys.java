@@ -13,8 +13,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a lease, in ascending order. It reads them in pages, since they may take more memory than there is. Threads: as the
- * reader's.
+ * The keys of a lease, in ascending order. The iterator reads them in pages, since they may not all
+ * fit into memory. Use it only on a thread that may use its reader.
  */
 final class LeaseKeys implements Iterator<ByteString> {
     private static final int PAGE_BYTES = 256 << 10;

@@ -15,7 +15,7 @@ package io.jangada.mvcc;
 record Link(ChangeId id, long changes, ChangeId previous) {
 
     /**
-     * The distance between two milestones, and so the greatest number of rows that a search reads.
+     * The distance between two milestones, and so the maximum number of rows that a search reads.
      */
     static final int MILESTONE_CHANGES = 16;
 
@@ -32,9 +32,9 @@ record Link(ChangeId id, long changes, ChangeId previous) {
     }
 
     /**
-     * The next link of the chain. If this change is a tombstone before {@code compactRevision}, its
-     * row may already be deleted or not. In both cases the chain starts again, so that the written
-     * data does not depend on it.
+     * The next link of the chain. If this change is a tombstone before {@code compactRevision}, the
+     * compactor may or may not have deleted its row yet. The chain restarts in both cases, so that
+     * the stored data does not depend on the compactor's progress.
      */
     Link next(ChangeId change, long compactRevision) {
         return !id.isPut() && id.main() < compactRevision

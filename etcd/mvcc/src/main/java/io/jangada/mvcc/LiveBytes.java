@@ -12,17 +12,17 @@ import java.util.concurrent.atomic.AtomicLong;
  * The running {@link Usage} of a store (ADR 18). Batches add to it, and compaction steps subtract
  * from it. The apply loop writes it; any thread may read the sizes.
  *
- * <p>The row of the revision stores it, so a put writes no further row. That row has four numbers
- * of 8 bytes: the revision, the bytes of the history, the leases, and the finished compact revision
- * to which the bytes belong. Earlier program versions read only the first number. What they change
- * shows when the store opens:
+ * <p>The usage shares a row with the store's revision, so a put writes no extra row. That row has
+ * four numbers of 8 bytes: the revision, the history bytes, the number of leases, and the finished
+ * compact revision for which the bytes are valid. Earlier program versions read only the first
+ * number. When the store opens, it can tell whether such a version has changed the history:
  * <ul>
- * <li>If they have changed a key, the row has only the revision.
- * <li>If they have finished a compaction, the row names another one.
- * <li>If they have begun a compaction, it is unfinished.
+ * <li>If that version changed a key, the row has only the revision.
+ * <li>If it finished a compaction, the row names a different compact revision.
+ * <li>If it only began a compaction, the store has an unfinished compaction.
  * </ul>
- * In these cases the bytes are an estimate, until a {@link Census} corrects them. Their changes of
- * leases leave no trace, so the census always counts the leases.
+ * In these cases the bytes are an estimate, until a {@link Census} corrects them. An earlier
+ * version leaves no trace when it changes leases, so the census always counts the leases.
  */
 final class LiveBytes {
     private static final int ROW_BYTES = 4 * Long.BYTES;
@@ -33,7 +33,10 @@ final class LiveBytes {
     private volatile Usage usage;
     /** Whether the bytes of the history are exact. Written by the apply loop, read by any thread. */
     private volatile boolean isCounted;
-    /** The greatest size before a decrease, since the last defragmentation. Any thread. */
+    /**
+     * The largest size seen before a decrease, since the last defragmentation. Any thread may use
+     * it.
+     */
     private final AtomicLong peakBytes = new AtomicLong();
 
     private LiveBytes(Usage usage, boolean isCounted) {
@@ -44,7 +47,7 @@ final class LiveBytes {
     /**
      * The usage that {@code state} has stored.
      *
-     * @param estimateBytes stands in if the state has stored none
+     * @param estimateBytes the history bytes to assume if the state has no stored usage
      */
     static LiveBytes load(Reads state, long finishedRevision, long estimateBytes) {
         ByteString row = state.reader().get(Table.META, Rows.REVISION).orElse(ByteString.EMPTY);
@@ -60,7 +63,7 @@ final class LiveBytes {
                 && state.compactRevision() == finishedRevision);
     }
 
-    /** The row of a state whose usage is known exactly. */
+    /** Encodes the row that holds the revision and the usage. */
     static ByteString row(long revision, Usage usage, long finishedRevision) {
         return UnsafeByteOperations.unsafeWrap(ByteBuffer.allocate(ROW_BYTES).putLong(revision)
                 .putLong(usage.historyBytes()).putLong(usage.leases()).putLong(finishedRevision)
@@ -68,7 +71,8 @@ final class LiveBytes {
     }
 
     /**
-     * Adds {@code change}, and puts the new row into {@code batch}, which makes that change.
+     * Adds {@code change} to the usage. Puts the updated row into {@code batch}, the batch that
+     * causes the change.
      *
      * @param revision the revision after the batch
      * @param finishedRevision the finished compact revision after the batch

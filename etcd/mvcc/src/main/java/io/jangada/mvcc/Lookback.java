@@ -74,7 +74,10 @@ final class Lookback implements AutoCloseable {
                 : latest;
     }
 
-    /** The cursor never starts before the target, because there may be many deleted rows. */
+    /**
+     * Moves the cursor to {@code row}. A new cursor opens right there, because many deleted rows
+     * may come before it.
+     */
     private Cursor seek(ByteString row) {
         Cursor open = milestones;
         if (open != null && ByteOrder.compare(row, from) >= 0) {

@@ -2,7 +2,7 @@
 package io.jangada.mvcc;
 
 /**
- * An error that is the result of a request, and the same on every member. Has no stack trace.
+ * An error that a request causes, in the same way on every member. Has no stack trace.
  *
  * <p>If it occurs inside a transaction, roll the transaction back.
  */

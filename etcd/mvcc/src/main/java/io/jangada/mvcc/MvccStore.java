@@ -43,15 +43,21 @@ public final class MvccStore implements AutoCloseable {
      */
     private @Nullable Published batchBase;
     private boolean closed;
-    /** Null before {@link #countKeys}, and after rows were unreadable. */
+    /**
+     * The executors for key surveys; null before {@link #countKeys}, and after a survey found
+     * unreadable rows.
+     */
     private @Nullable Counting counting;
     /** The survey in progress, or null. */
     private @Nullable KeySurvey survey;
-    /** Null before {@link #countBytes}. */
+    /** The executors for the census; null before {@link #countBytes}. */
     private @Nullable Counting countingBytes;
-    /** The census in progress, or null. Written by the apply loop; read by the thread that closes. */
+    /**
+     * The census in progress, or null. Written by the apply loop; read by the thread that closes
+     * the store.
+     */
     private volatile @Nullable Census census;
-    /** Replaced by the apply loop with the whole state; read by any thread. */
+    /** The apply loop replaces this after a restore or an import; any thread reads it. */
     private volatile LiveBytes live;
     /** Written by the apply loop after each batch; read by any thread. */
     private volatile Published published;
@@ -85,7 +91,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     /**
-     * As above, with another size of the cache.
+     * Like {@link #open(Backend)}, with a cache of the given size.
      *
      * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no
      *     cache
@@ -180,7 +186,7 @@ public final class MvccStore implements AutoCloseable {
         }
     }
 
-    /** The owner's value {@code name}. */
+    /** The owner's metadata stored under {@code name}. */
     public Optional<ByteString> meta(ByteString name) {
         try (ReadView view = view()) {
             return view.meta(name);
@@ -255,7 +261,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     void aborted() {
-        replacedBytes().clear(); // It has the batch's transactions already.
+        replacedBytes().clear(); // The spans include the aborted transactions.
         endBatch();
     }
 
@@ -297,7 +303,7 @@ public final class MvccStore implements AutoCloseable {
      * counts for the next time it opens.
      *
      * @param background runs tasks that briefly read the disk, while the apply loop continues
-     * @param applyLoop takes the results as tasks of the apply loop
+     * @param applyLoop runs the tasks that apply the results; they must run on the apply loop
      */
     public void countKeys(Executor background, Executor applyLoop) {
         counting = new Counting(background, applyLoop);
@@ -323,14 +329,15 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private void ended(KeySurvey by) {
-        if (closed || survey != by) { // Another state may have replaced this one.
+        // The store is closed, or its state was replaced during the survey.
+        if (closed || survey != by) {
             return;
         }
         checkNoBatch();
         survey = null;
         if (by.hasFailed()) {
-            // The backend's owner learns of unreadable rows by itself, and so does each caller that
-            // reads one.
+            // No need to report this: the backend's owner learns of unreadable rows anyway, as does
+            // any reader of them.
             counting = null;
             return;
         }
@@ -344,8 +351,9 @@ public final class MvccStore implements AutoCloseable {
      * leases. It reads the whole history too, unless the bytes {@linkplain #hasCountedBytes are
      * counted}.
      *
-     * @param background runs a task that may read the disk for long, while the apply loop continues
-     * @param applyLoop takes the result as a task of the apply loop
+     * @param background runs a task that may read the disk for a long time, while the apply loop
+     *     continues
+     * @param applyLoop runs the task that applies the result; it must run on the apply loop
      */
     public void countBytes(Executor background, Executor applyLoop) {
         countingBytes = new Counting(background, applyLoop);
@@ -378,7 +386,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private void ended(Census by, Usage error) {
-        if (census != by) { // The store is closed, or another state has replaced this one.
+        if (census != by) { // The store is closed, or its state was replaced during the census.
             return;
         }
         checkNoBatch();
@@ -404,7 +412,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     /**
-     * The number of revisions of keys that compactions have deleted since the state was opened or
+     * The number of key versions that compactions have deleted since the state was opened or
      * replaced. Any thread.
      */
     public long compactedRows() {
@@ -457,8 +465,9 @@ public final class MvccStore implements AutoCloseable {
     }
 
     /**
-     * Whether {@link #dbSizeInUseBytes} is more than an estimate. If an earlier program version has
-     * written the state, or a compaction was interrupted, this needs {@link #countBytes}.
+     * Whether {@link #dbSizeInUseBytes} is exact. If an earlier program version wrote the state, or
+     * a compaction was interrupted, the size is an estimate until {@link #countBytes} has corrected
+     * it.
      */
     public boolean hasCountedBytes() {
         return live.isCounted();
@@ -484,7 +493,7 @@ public final class MvccStore implements AutoCloseable {
         replaced();
     }
 
-    /** Marks the new state as complete, durably. */
+    /** Durably marks a restored or imported state as complete, and starts using it. */
     void replaced() {
         mark(false);
         publish(published(backend.snapshot()));

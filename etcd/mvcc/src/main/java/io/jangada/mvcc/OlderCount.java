@@ -11,8 +11,8 @@ import java.util.OptionalLong;
  * Counts the keys of a range at an older revision. A client that reads a range in pages needs this
  * for each page but the first.
  *
- * <p>If the history since that revision is shorter than the range, the count starts from the latest
- * one and takes back the keys that were created and deleted since. Otherwise, it looks at each key.
+ * <p>If the history since that revision is shorter than the range, this class starts from the
+ * current count and undoes the creations and deletions since then. Otherwise, it looks at each key.
  */
 final class OlderCount {
     /** Reading this many bytes of history costs about as much as looking at one key. */
@@ -31,7 +31,10 @@ final class OlderCount {
                 : keyByKey(state, range, at);
     }
 
-    /** The created keys minus the deleted ones; empty if looking at each key is cheaper. */
+    /**
+     * The number of keys created after {@code at}, minus the number deleted; empty if looking at
+     * each key is cheaper.
+     */
     private static OptionalLong addedSince(Reads state, KeyRange range, long at, long costMax) {
         long added = 0;
         long cost = 0;

@@ -11,7 +11,10 @@ import io.jangada.mvcc.backend.Table;
  * one thread.
  */
 final class PresentRows implements AutoCloseable {
-    /** The number of deleted keys that are cheaper to read than to skip. */
+    /**
+     * After this many deleted keys in a row, the cursor tries to skip ahead. Shorter runs are
+     * cheaper to read.
+     */
     private static final int WALKED = 16;
 
     /** The part of each row that the cursor reads. */

@@ -5,7 +5,7 @@ package io.jangada.mvcc;
  * The options of a range read.
  *
  * @param revision the revision to read; 0 or less for the latest
- * @param limit the greatest number of key-values; 0 or less for all
+ * @param limit the maximum number of key-values; 0 or less for all
  * @param content the part of each key-value to return
  */
 public record RangeOptions(long revision, long limit, Content content) {

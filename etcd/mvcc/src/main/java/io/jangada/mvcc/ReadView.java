@@ -70,9 +70,8 @@ public final class ReadView implements AutoCloseable {
     }
 
     /**
-     * The size of the first key-values in {@code range}, for as many as {@link #page} returns with
-     * the same arguments. For complete key-values at the latest revision, it does not read their
-     * values.
+     * The size of the key-values that {@link #page} would return for the same arguments. For
+     * complete key-values at the latest revision, it does not read their values.
      *
      * @throws CompactedException if the requested revision is before the compact revision
      * @throws FutureRevisionException if the requested revision does not exist yet
@@ -96,7 +95,10 @@ public final class ReadView implements AutoCloseable {
         return reads.leases();
     }
 
-    /** By ID, the remaining seconds of the leases that have a {@linkplain WriteTxn#checkpointLease checkpoint}. */
+    /**
+     * The remaining seconds of each lease that has a
+     * {@linkplain WriteTxn#checkpointLease checkpoint}, by lease ID.
+     */
     public Map<Long, Long> leaseCheckpoints() {
         return reads.leaseCheckpoints();
     }
@@ -109,24 +111,28 @@ public final class ReadView implements AutoCloseable {
         return reads.leaseKeys(id);
     }
 
-    /** The same keys, for a lease whose keys may not fit into memory. Valid while this view is open. */
+    /**
+     * Like {@link #leaseKeys}, for a lease whose keys may not fit into memory. Valid while this
+     * view is open.
+     */
     public Iterable<ByteString> leaseKeysByPage(long id) {
         return reads.leaseKeysByPage(id);
     }
 
-    /** The owner's value {@code name}. */
+    /** The owner's metadata stored under {@code name}. */
     public Optional<ByteString> meta(ByteString name) {
         return reads.meta(name);
     }
 
-    /** The owner's values whose names start with {@code prefix}, by name. */
+    /** The owner's metadata whose names start with {@code prefix}, by name. */
     public NavigableMap<ByteString, ByteString> metaByPrefix(ByteString prefix) {
         return reads.metaByPrefix(prefix);
     }
 
     /**
-     * The hash of the history up to {@code revision}; 0 or less for the latest (etcd: HashKV).
-     * Reads the whole history, so do not call it on an event loop.
+     * The hash of the history up to {@code revision} (etcd: HashKV). 0 means the latest revision; a
+     * negative revision gives the hash of an empty history. Reads the whole history, so do not call
+     * it on an event loop.
      *
      * @throws CompactedException if the revision is before the compact revision
      * @throws FutureRevisionException if it does not exist yet
@@ -158,7 +164,7 @@ public final class ReadView implements AutoCloseable {
     }
 
     /**
-     * Writes the whole state for {@link MvccStore#restore}, including the owner's values.
+     * Writes the whole state for {@link MvccStore#restore}, including the owner's metadata.
      *
      * <p>The stream has a format version, checksums for chunks of limited length, and an end mark.
      * This method neither flushes nor closes it. Do not call it on an event loop.
@@ -204,7 +210,7 @@ public final class ReadView implements AutoCloseable {
         return HistorySlice.read(reads, fromRevision, limits);
     }
 
-    /** The key-value before {@code event}; empty also if it is compacted. */
+    /** The key-value before {@code event}; empty if there was none, or if it is compacted. */
     Optional<KeyValue> before(Event event) {
         long revision = event.revision() - 1;
         return revision < Math.max(1, reads.compactRevision())

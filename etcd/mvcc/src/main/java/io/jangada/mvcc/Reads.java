@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The reading rules for one consistent state. Views and transactions share them.
+ * The read operations on one consistent state. Views and transactions share them.
  *
  * @param reader the rows
  * @param revision the latest revision
@@ -119,14 +119,13 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
     }
 
     /**
-     * Like {@link #current}, but without the key-value if that is long: see
-     * {@link Version#isInHistory}.
+     * Like {@link #current}, but does not fetch a large key-value: see {@link Version#isInHistory}.
      */
     Optional<Version> currentRow(ByteString key) {
         return reader.get(Table.CURRENT, key).map(Version::decode);
     }
 
-    /** The version in a row of CURRENT; reads a long one from HISTORY. */
+    /** Decodes a row of CURRENT, and fetches a large key-value from HISTORY. */
     Version version(ByteString row) {
         Version found = Version.decode(row);
         return found.isInHistory() ? Lookback.version(reader, found.link().id()) : found;
@@ -157,8 +156,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
     }
 
     /**
-     * The first existing keys in [from, to), in ascending order, until they have {@code bytesMax};
-     * values as in {@link #present}.
+     * The first existing keys in [from, to), in ascending order, until their encodings reach
+     * {@code bytesMax}. Large values may be left out unless {@code wanted}.
      */
     List<Present> present(ByteString from, ByteString to, boolean wanted, long bytesMax) {
         List<Present> found = new ArrayList<>();
@@ -196,7 +195,10 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return (isAtHand ? latest : lookback.version(change)).keyValue();
     }
 
-    /** The key-value before the revision of {@code event}. That revision must be readable. */
+    /**
+     * The key-value before the revision of {@code event}. The revision before the event must be
+     * readable.
+     */
     Optional<KeyValue> before(Event event) {
         ByteString key = event.keyValue().key();
         long before = event.revision() - 1;
@@ -333,7 +335,10 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         private final long limit;
         private final long bytesMax;
         private long count;
-        /** Without the lengths before the encodings, like the limit of a page. */
+        /**
+         * The size without the length prefixes, which the byte limit of a page does not count
+         * either.
+         */
         private long encodedBytes;
         private long bytes;
         private ByteString last = ByteString.EMPTY;
@@ -381,7 +386,7 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             return options.content() == Content.KEYS_AND_VALUES;
         }
 
-        /** Notes whether there is a further key. */
+        /** Records whether the range has more keys than were collected. */
         void leave(boolean isThere) {
             hasMore = isThere;
         }

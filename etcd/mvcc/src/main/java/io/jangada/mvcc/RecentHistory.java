@@ -13,15 +13,15 @@ import java.util.Map;
 final class RecentHistory {
     static final int SLICES_MAX = 32;
     /**
-     * A slice may end with a large revision. It is only kept if it is not larger than this number
-     * of steps.
+     * A slice that ends with a large revision can exceed the byte limit of a step. It is cached
+     * only up to this multiple of that limit.
      */
     private static final int STEPS_KEPT_MAX = 4;
 
     private final HistoryLimits limits;
     /**
-     * The slices by their first revision. A new slice replaces the one whose last use was longest
-     * ago.
+     * The slices by their first revision. When the map is full, it evicts the least recently used
+     * slice.
      */
     private final Map<Long, HistorySlice> slices = new LinkedHashMap<>(16, 0.75F, true) {
         private static final long serialVersionUID = 1L;
@@ -38,8 +38,8 @@ final class RecentHistory {
     }
 
     /**
-     * Returns a slice with {@code revision}, which may begin earlier. The revision must exist in
-     * {@code view}.
+     * Returns a slice that contains {@code revision} and may begin earlier. The revision must exist
+     * in {@code view}.
      */
     HistorySlice at(long revision, ReadView view) {
         long begin = begin(revision);
@@ -56,7 +56,11 @@ final class RecentHistory {
         return longer;
     }
 
-    /* A slice at the end of history is extended until it has the size of a step. */
+    /**
+     * The start of the cached slice that contains {@code revision} or can be extended to it;
+     * otherwise {@code revision}. A slice that reached the end of history can grow to the size of a
+     * step.
+     */
     private long begin(long revision) {
         for (Map.Entry<Long, HistorySlice> known : slices.entrySet()) {
             HistorySlice slice = known.getValue();

@@ -6,24 +6,29 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space of the key-values that recent changes have overwritten or deleted, for spans of
- * revisions. A transaction knows that space without a further read. A compaction frees it, and
- * would otherwise have to look up each row that it deletes.
+ * The size of the key-values that recent changes have overwritten or deleted, summed over spans of
+ * revisions. A transaction knows this size without an extra read. A compaction needs it to count
+ * the bytes that it frees, and would otherwise have to look up each row that it deletes.
  *
- * <p>It is only in memory, so it lacks the changes before the store was opened. Belongs to the
- * apply loop.
+ * <p>The spans are kept only in memory, so they do not cover changes from before the store was
+ * opened. Belongs to the apply loop.
  */
 final class ReplacedBytes {
-    /** Stands for the space if a transaction has deleted keys without reading their values. */
+    /**
+     * Marks the size as unknown, because a transaction deleted keys without reading their values.
+     */
     static final long UNKNOWN = -1;
     /** A span takes no further transaction once it has this many changes. */
     static final int SPAN_CHANGES = 256;
-    /** These spans take less than 2 MiB, and cover eight million changes. */
+    /**
+     * The maximum number of spans. Together they take less than 2 MiB, and cover eight million
+     * changes.
+     */
     static final int SPANS_MAX = 1 << 15;
 
     private final Deque<Span> spans = new ArrayDeque<>();
 
-    /** Consecutive revisions. */
+    /** A run of consecutive revisions, with the bytes that they replaced. */
     static final class Span {
         private final long firstRevision;
         private long lastRevision;
@@ -43,12 +48,15 @@ final class ReplacedBytes {
         }
     }
 
-    /** The sum of two figures, each of which may be {@link #UNKNOWN}. */
+    /** The sum of two sizes; {@link #UNKNOWN} if either is unknown. */
     static long sum(long bytes, long moreBytes) {
         return bytes == UNKNOWN || moreBytes == UNKNOWN ? UNKNOWN : bytes + moreBytes;
     }
 
-    /** Notes that the {@code changes} of the next {@code revision} have replaced {@code bytes}. */
+    /**
+     * Records the next {@code revision}, with its number of {@code changes} and the {@code bytes}
+     * that they replaced.
+     */
     void add(long revision, int changes, long bytes) {
         Span last = spans.peekLast();
         if (last == null || last.changes >= SPAN_CHANGES) {
@@ -64,8 +72,9 @@ final class ReplacedBytes {
     }
 
     /**
-     * Removes the span that begins at {@code revision}, and returns it if its space is known and it
-     * is within the limits; otherwise null. A compaction calls this for each revision that it reaches.
+     * Removes the span that begins at {@code revision}, and returns it if its size is known and it
+     * is within the limits; otherwise null. A compaction calls this for each revision that it
+     * reaches.
      */
     @Nullable
     Span take(long revision, long lastRevisionMax, int changesMax) {
@@ -78,7 +87,6 @@ final class ReplacedBytes {
                 && first.changes <= changesMax && first.bytes != UNKNOWN ? first : null;
     }
 
-    /** Forgets all spans. */
     void clear() {
         spans.clear();
     }

@@ -10,13 +10,13 @@ import java.util.zip.CRC32C;
  * A hash of everything that must be equal on all members after the same entry: the history as in
  * {@link HistoryHash}, the latest key-values that reads return, and the leases with their keys.
  *
- * <p>It leaves out tombstones and links between versions, because they depend on the progress of
- * deleting compacted rows. It also leaves out the owner's values.
+ * <p>It leaves out tombstones and links between versions, because they depend on how many compacted
+ * rows are already deleted. It also leaves out the owner's metadata.
  */
 final class StateHash {
     private StateHash() {}
 
-    /** The hash of the history in the upper 32 bits, and that of the rest in the lower ones. */
+    /** The hash of the history in the upper 32 bits, and the hash of the rest in the lower 32. */
     static long of(Reads reads) {
         CRC32C crc = new CRC32C();
         try (Cursor rows = reads.reader().cursor(Table.CURRENT, ByteString.EMPTY,

@@ -23,9 +23,9 @@ import java.util.zip.CRC32C;
  * The encoding of the whole state as a stream.
  *
  * <p>All numbers are big-endian. The stream starts with the magic number and the version, of 4
- * bytes each. Then follow chunks. Each has its length and CRC32C, of 4 bytes each, and whole rows:
- * table (1 byte), length of the key (4), length of the value (4), key and value. A chunk of length
- * 0 ends the stream. Its checksum is that of the number of rows, which follows in 8 bytes.
+ * bytes each. Chunks follow. Each has its length and CRC32C, of 4 bytes each, and whole rows: table
+ * (1 byte), length of the key (4), length of the value (4), key and value. A chunk of length 0 ends
+ * the stream. Its checksum covers the number of rows, which follows in 8 bytes.
  */
 final class StateStream {
     private static final int MAGIC = 0x4a4d5653;

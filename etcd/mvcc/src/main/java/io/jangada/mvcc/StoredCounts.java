@@ -20,23 +20,23 @@ import java.util.List;
  * may be old: most batches do not renew it, and earlier program versions never do. If the history
  * since then is compacted or too long, the store counts its keys again.
  *
- * <p>The row consists of varints: the revision and the rows of a new section; then, for each
- * section, its start (length and bytes), keys, rows and surveyed rows.
+ * <p>The row consists of varints: the revision and the number of rows in a new section; then, for
+ * each section, its start (length and bytes), keys, rows and surveyed rows.
  */
 final class StoredCounts {
     /**
-     * The size of the batches after which one renews the row. It is also the most history that the
-     * store reads when it opens.
+     * The store rewrites the row after this many bytes of batches. This also limits the history
+     * that it reads when it opens.
      */
     static final int RENEWAL_BYTES = 4 << 20;
-    /** A single survey counts the keys of a store with fewer sections, so it needs no row. */
+    /** A store with fewer sections needs no row, because a single survey counts all its keys. */
     static final int SECTIONS_MIN = KeySurvey.ROWS_MAX / KeyCounts.SECTION_ROWS;
 
     /** The size of the batches since the last renewal. The first batch renews the row. */
     private long unstoredBytes = RENEWAL_BYTES;
 
     /**
-     * Adds the row to {@code batch}, if it is time for that.
+     * Adds the row to {@code batch} if a renewal is due.
      *
      * @param before the state before the batch
      * @param after the state after the batch
@@ -44,7 +44,8 @@ final class StoredCounts {
     void maybeRenew(Batch batch, Reads before, Reads after) {
         unstoredBytes += batch.bytes();
         if (after.compactRevision() != before.compactRevision()) {
-            unstoredBytes = RENEWAL_BYTES; // The compaction may delete the history since the row.
+            // The compaction may delete the history that is needed to bring the row up to date.
+            unstoredBytes = RENEWAL_BYTES;
         }
         KeyCounts counts = after.counts();
         if (unstoredBytes >= RENEWAL_BYTES && counts.sections() >= SECTIONS_MIN

@@ -12,9 +12,15 @@ record Usage(long historyBytes, long leases) {
     static final Usage NONE = new Usage(0, 0);
     /** The pages that even an empty database of etcd uses. */
     static final int EMPTY_BYTES = 16 << 10;
-    /** In a leaf of bbolt, a change has a header of 16 bytes, and its revision of 17 as the key. */
+    /**
+     * The overhead of a change in a bbolt leaf: a 16-byte header, and the 17-byte revision as the
+     * key.
+     */
     static final int CHANGE_OVERHEAD_BYTES = 33;
-    /** The same header, the ID as the key, and ID and time to live as the value. */
+    /**
+     * The size of a lease in a bbolt leaf: the header, the ID as the key, and the ID and time to
+     * live as the value.
+     */
     static final int LEASE_BYTES = 40;
 
     /** The space for the change {@code link}, whose row in HISTORY has {@code rowBytes}. */
@@ -22,7 +28,7 @@ record Usage(long historyBytes, long leases) {
         return CHANGE_OVERHEAD_BYTES + rowBytes - Version.linkBytes(link);
     }
 
-    /** The same for the put of {@code keyValue}. */
+    /** The space for a put of {@code keyValue}. */
     static int changeBytes(KeyValue keyValue) {
         return CHANGE_OVERHEAD_BYTES + keyValue.encodedBytes();
     }

@@ -18,25 +18,25 @@ import java.util.Optional;
  * the row. For a deletion, it only has the key, as in etcd.
  *
  * <p>If a put's row in HISTORY is long, its row in CURRENT does not repeat the key-value. Instead,
- * it has a zero, with which no key-value begins, the length of the key-value (4 bytes), and its
+ * it has a zero byte (no key-value begins with one), the length of the key-value (4 bytes), and its
  * create revision, version and lease as varints. Rows of earlier program versions lack these
  * varints.
  *
  * @param link the change and the previous one
- * @param content the key-value's encoding, or the data in its place
+ * @param content the key-value's encoding, or the short form that replaces a large one in CURRENT
  */
 record Version(Link link, ByteString content) {
     /** The size of the longest header, which has five varints. */
     private static final int LINK_BYTES_MAX = 50;
     /** The number of bytes that {@link #link} and {@link #keyValueBytes} need. */
     static final int HEAD_BYTES_MAX = LINK_BYTES_MAX + 1 + Integer.BYTES;
-    /** The longest row that both tables have completely. */
+    /** The maximum size of a put's row that is stored in full in both HISTORY and CURRENT. */
     static final int REPEATED_BYTES_MAX = 16 << 10;
     private static final byte IN_HISTORY = 0;
     /** The size of the zero and the length, which replace a long key-value. */
     private static final int LENGTH_BYTES = 1 + Integer.BYTES;
 
-    /** Encodes the row of {@code keyValue}; if {@code link} is a deletion, only with its key. */
+    /** Encodes the row for {@code keyValue}. For a deletion, it stores only the key. */
     static ByteString encode(Link link, KeyValue keyValue) {
         KeyValue stored = link.id().isPut() ? keyValue : KeyValue.deleted(keyValue.key(), 0);
         byte[] row = new byte[linkBytes(link) + stored.encodedBytes()];
@@ -103,8 +103,8 @@ record Version(Link link, ByteString content) {
     }
 
     /**
-     * 0 without a previous change; otherwise the distance plus one, because both changes may belong
-     * to one transaction.
+     * The distance in revisions to the previous change, plus one; 0 if there is none. The distance
+     * itself is 0 if both changes belong to one transaction.
      */
     private static long stepsBack(Link link) {
         ChangeId previous = link.previous();
@@ -214,8 +214,8 @@ record Version(Link link, ByteString content) {
     }
 
     /**
-     * The key-value of {@code key} without its value, if the row has these fields in place of a
-     * long key-value.
+     * The key-value of {@code key} without its value, read from the short form that replaces a
+     * large key-value; empty if the row lacks those fields.
      */
     Optional<KeyValue> withoutValue(ByteString key) {
         if (!isInHistory() || content.size() <= LENGTH_BYTES) {

@@ -102,7 +102,10 @@ public final class Watch {
         while (begin < events.size() && state != State.ENDED) {
             int end = batchEnd(events, begin, batchBytesMax);
             nextRevisionTo(events.get(begin).revision());
-            /* Some clients continue after the revision of the last batch that they have received. */
+            /*
+             * Some clients resume after the revision of the last batch that they received, so a
+             * batch must not claim revisions whose events are still to come.
+             */
             long told = end == events.size() ? revision : events.get(end - 1).revision();
             if (!listener.offer(new WatchBatch(events.subList(begin, end), told))) {
                 return begin;

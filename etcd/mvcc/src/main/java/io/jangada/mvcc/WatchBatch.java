@@ -4,10 +4,10 @@ package io.jangada.mvcc;
 import java.util.List;
 
 /**
- * Events for one watcher: all that it has requested from one or more whole revisions. Immutable.
+ * The events that one watcher has requested, from one or more whole revisions. Immutable.
  *
  * @param events at least one, in ascending order of revisions
- * @param revision the watcher has all its events up to this revision, with this batch
+ * @param revision the revision up to which the watcher has all its events once it takes this batch
  */
 public record WatchBatch(List<Event> events, long revision) {
     /** Copies the list. */

@@ -5,7 +5,7 @@ package io.jangada.mvcc;
  * The load of a {@link WatchHub}. Immutable.
  *
  * @param watchers the number of watchers
- * @param slow the number of watchers that are not synced, because they catch up or have
+ * @param slow the number of watchers that are not synced, because they are catching up or have
  *     declined a batch
  * @param eventsTold the number of accepted events so far; an event for two watchers counts
  *     twice

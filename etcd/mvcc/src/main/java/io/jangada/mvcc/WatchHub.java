@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link #revision} is the last revision that the hub has offered. If a watcher's next revision
  * is higher, the watcher is synced: all its further events will come through the mailbox.
  * <li>Every other watcher reads whole revisions from history until it is synced. Watchers that need
- * the same part share one reading. History may be ahead of the mailbox; the hub then skips the
- * mailbox's events before the watcher's next revision.
+ *     the same part share one read. History may be ahead of the mailbox; the hub then skips the
+ *     mailbox's events before the watcher's next revision.
  * <li>If the mailbox is full, or a transaction was too large to keep the previous key-values, the
  * hub drops the mailbox's content and only notes a gap. All watchers then read the gap from
  * history.
@@ -99,7 +99,8 @@ public final class WatchHub implements CommitListener {
     }
 
     /**
-     * The number of watchers that are not synced, because they catch up or have declined a batch.
+     * The number of watchers that are not synced, because they are catching up or have declined a
+     * batch.
      */
     public int unsyncedCount() {
         return unsynced.size() + stalled.size();
@@ -123,8 +124,8 @@ public final class WatchHub implements CommitListener {
         if (closed) {
             throw new IllegalStateException("watch hub is closed");
         }
-        // Set this before reading the mailbox, because the apply loop writes to the mailbox before
-        // it reads this.
+        // Set the flag before reading the mailbox. The apply loop writes the mailbox before it
+        // reads the flag, so one of the two sees the other's write.
         isWatched = true;
         // The hub must know the store's current revision to see whether the watcher starts in the
         // past, where history may be compacted.
@@ -155,7 +156,10 @@ public final class WatchHub implements CommitListener {
         publish();
     }
 
-    /* During an offer, the next revision of each watcher is not decided yet. */
+    /*
+     * Resumes a stalled watcher. During an offer this is deferred, because the watchers' next
+     * revisions are not settled yet.
+     */
     void resume(Watch watch) {
         if (offering) {
             loop.execute(() -> resume(watch));
@@ -345,9 +349,9 @@ public final class WatchHub implements CommitListener {
         publish();
     }
 
-    /*
-     * Stops early if the events get large: a slice is short, but the previous key-values may be
-     * long.
+    /**
+     * Gathers the events of {@code slice}, and returns the first revision not gathered. It may stop
+     * early, because even a short slice can have large previous key-values.
      */
     private long gather(HistorySlice slice, long from, WatchIndex index, ReadView view,
             List<Watch> concerned) {
@@ -394,7 +398,10 @@ public final class WatchHub implements CommitListener {
         return bytes;
     }
 
-    /** Puts a watcher into the set for its next revision. It must not be in any set. */
+    /**
+     * Marks a watcher as synced or unsynced, depending on its next revision. The watcher must not
+     * be in any set.
+     */
     private void settle(Watch watch) {
         if (watch.nextRevision() > revision) {
             watch.become(State.SYNCED);

@@ -12,16 +12,17 @@ package io.jangada.mvcc;
  * @param pendingBytesMax the same limit in bytes of keys and values
  * @param batchBytesMax the size of a batch for a watcher, in bytes of keys and values; a
  *     revision is never split, so the last one may exceed it
- * @param previousBytesMax the size of one revision that is read from history, in bytes of keys
- *     and values. Events beyond it come without the previous key-value, as if that were compacted
+ * @param previousBytesMax the limit for the keys and values of one revision that is read from
+ *     history, in bytes. Events beyond it come without the previous key-value, as if it were
+ *     compacted
  */
 public record WatchLimits(HistoryLimits history, int watchersPerStep, int pendingEventsMax,
         long pendingBytesMax, long batchBytesMax, long previousBytesMax) {
 
     /**
-     * Steps of 1,000 revisions, as in etcd, or 256 KiB, for 512 watchers; 20,000 waiting events or
-     * 16 MiB, but at most an eighth of the heap; batches of 64 KiB; an eighth of the heap for one
-     * revision.
+     * The default limits. A step reads 1,000 revisions, as in etcd, or 256 KiB, and serves 512
+     * watchers. Up to 20,000 events or 16 MiB may wait, but at most an eighth of the heap. A batch
+     * has 64 KiB. One revision with its previous key-values may take an eighth of the heap.
      */
     public static final WatchLimits DEFAULT = new WatchLimits(new HistoryLimits(1_000, 256 << 10),
             512, 20_000, Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 8), 64 << 10,

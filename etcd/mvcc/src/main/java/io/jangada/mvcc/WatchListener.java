@@ -13,8 +13,8 @@ public interface WatchListener {
     boolean offer(WatchBatch batch);
 
     /**
-     * The history that the watcher needs is compacted. The watcher has ended, and this is its last
-     * call.
+     * Called if the history that the watcher needs is compacted. The watcher has ended, and no more
+     * calls follow.
      */
     void compacted(long compactRevision);
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteTxn {
     /**
-     * Once the events reach this size, further ones do not have the previous key-value. The keys of
-     * a lease may need more memory than there is.
+     * Once the events reach this size, later events omit the previous key-value. Otherwise,
+     * revoking a lease with many keys could exhaust the heap.
      */
     static final long EVENT_BYTES_MAX = 16 << 20;
     /** The amount of data that one step of a deletion reads. */
@@ -42,10 +42,13 @@ public final class WriteTxn {
     /** The first event of each key; null until a key changes twice. */
     private @Nullable Map<ByteString, Event> firstEvents;
     private long eventBytes;
-    /** The two parts of the {@link Usage} that this transaction adds. */
+    /** The history bytes and the leases that this transaction adds to the {@link Usage}. */
     private long historyBytes;
     private int leases;
-    /** See {@link ReplacedBytes}. */
+    /**
+     * The size of the key-values that this transaction overwrote or deleted; see
+     * {@link ReplacedBytes}.
+     */
     private long replacedBytes;
     private boolean ended;
 
@@ -61,7 +64,7 @@ public final class WriteTxn {
         return beginRevision;
     }
 
-    /** The current revision. It is one higher than at the begin once a key has changed. */
+    /** The current revision: {@link #beginRevision()}, plus one once a key has changed. */
     public long revision() {
         return events.isEmpty() ? beginRevision : beginRevision + 1;
     }
@@ -140,8 +143,8 @@ public final class WriteTxn {
     }
 
     /**
-     * Deletes the keys in {@code range}. Works in steps, so the values may take more memory than
-     * there is.
+     * Deletes the keys in {@code range}. Works in steps, so the values need not all fit into
+     * memory.
      *
      * @param content the part of the key-values that {@code before} needs; if it needs no
      *     values, it may still get some
@@ -159,8 +162,8 @@ public final class WriteTxn {
             });
             return;
         }
-        // Separate from the earlier changes, so that the next step need not sort the deletions of
-        // the last one.
+        // Collect the deletions in their own batch, so that each step's read need not sort the
+        // deletions before it.
         Batch deletions = new Batch();
         ByteString from = range.key();
         List<Present> found;
@@ -194,8 +197,8 @@ public final class WriteTxn {
     /**
      * Like {@link #grantLease(long, long)}, and stores {@code grantIndex} with the lease.
      *
-     * @param grantIndex tells this lease from others with the same ID, such as the index of its
-     *     log entry
+     * @param grantIndex a number that distinguishes this lease from others with the same ID, such
+     *     as the index of its log entry
      */
     public void grantLease(long id, long ttlSeconds, long grantIndex) {
         if (id == 0) {
@@ -217,8 +220,8 @@ public final class WriteTxn {
     /**
      * Stores the remaining time of the lease {@code id}. Does nothing if there is no such lease.
      *
-     * @param remainingSeconds a value that is not above 0 and below the lease's time to live
-     *     removes the checkpoint
+     * @param remainingSeconds the remaining time; a value of 0 or less, or of at least the lease's
+     *     time to live, removes the checkpoint
      */
     public void checkpointLease(long id, long remainingSeconds) {
         checkLive();
@@ -260,7 +263,7 @@ public final class WriteTxn {
      */
     public boolean revokeLease(long id, Predicate<ByteString> mayDelete) {
         requireLease(id);
-        Batch deletions = new Batch(); // Separate, as in deleteRange.
+        Batch deletions = new Batch(); // A separate batch avoids sorting, as in deleteRange.
         boolean ends = true;
         for (ByteString key : reads().leaseKeysByPage(id)) {
             if (!mayDelete.test(key)) {

@@ -49,7 +49,10 @@ public interface Backend extends AutoCloseable {
      */
     void defragment();
 
-    /** Updates the sizes below. Takes about as long as a small read. Any thread. */
+    /**
+     * Updates {@link #sizeBytes} and {@link #sizeInUseBytes}. Takes about as long as a small read.
+     * Any thread.
+     */
     void measure();
 
     /**

@@ -2,7 +2,7 @@
 package io.jangada.mvcc.backend;
 
 /**
- * Thrown if the storage below the store has failed. Nothing is tried again: the owner stops the
+ * Thrown if the storage below the store has failed. The store does not retry: the owner stops the
  * member, and the data stays intact.
  */
 public class BackendException extends RuntimeException {

@@ -104,7 +104,10 @@ public final class Batch {
         return rows;
     }
 
-    /** The changes of one table, at least one. The maps have the first part of the log. */
+    /**
+     * The changes of one table, at least one. The maps are updated on demand, so they may cover
+     * only a prefix of the log.
+     */
     private static final class Rows {
         private static final int ROWS_EXPECTED = 4;
 

@@ -8,7 +8,7 @@ package io.jangada.mvcc.backend;
 public final class NotInMemoryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** For a row that is not in memory. */
+    /** Creates the exception. */
     public NotInMemoryException() {
         super("not in memory", null, false, false);
     }

@@ -6,19 +6,19 @@ import java.util.List;
 /** A table of a backend. */
 public enum Table {
     /**
-     * From a key to its latest version: a key-value, or a tombstone until compaction deletes it.
+     * Maps a key to its latest version: a key-value, or a tombstone until compaction deletes it.
      */
     CURRENT(0),
-    /** From a revision to the version of a put, or to a tombstone. */
+    /** Maps a revision to the version of a put, or to a tombstone. */
     HISTORY(1),
-    /** From a key and a revision to a milestone among the key's changes, the oldest first. */
+    /** Maps a key and a revision to a milestone among the key's changes, the oldest first. */
     INDEX(2),
-    /** From a lease ID to the lease. */
+    /** Maps a lease ID to the lease. */
     LEASE(3),
     /** Lease IDs with the keys that are attached to the lease. */
     LEASE_KEYS(4),
     /**
-     * The values of the store and of its owner, such as revisions, the applied index and members.
+     * The metadata of the store and of its owner, such as revisions, the applied index and members.
      */
     META(5);
 
