@@ -6,8 +6,8 @@ import io.jangada.raft.model.Message;
 import java.util.Optional;
 
 /**
- * The bandwidth and the buffer of one connection. Messages leave one after the other, and each takes
- * the time of its bytes. Belongs to the thread of the run.
+ * The bandwidth and the buffer of one connection. Messages leave one after the other, and each
+ * takes time in proportion to its size. Belongs to the thread of the run.
  */
 final class Bandwidth {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -20,12 +20,12 @@ final class Bandwidth {
      * The limits of all connections of a run.
      *
      * @param bytesPerSecond the bandwidth in each direction
-     * @param bufferBytes the bytes that may wait; an empty buffer takes any message
+     * @param bufferBytes the capacity of the buffer; an empty buffer accepts a message of any size
      */
     record Limits(long bytesPerSecond, long bufferBytes) {
         /**
-         * Returns the limits of one seed in five. On the narrowest links, the largest command takes
-         * half a second.
+         * Returns limits for one seed in five; the other seeds have unlimited links. On the
+         * narrowest links, the largest command takes half a second.
          */
         static Optional<Limits> of(long seed) {
             Chance chance = Chance.of(seed, "bandwidth");
@@ -40,7 +40,7 @@ final class Bandwidth {
         this.limits = limits;
     }
 
-    /** Whether messages of {@code kind} wait in the buffer. The others have a way of their own. */
+    /** Whether messages of {@code kind} wait in the buffer. The other kinds bypass it. */
     static boolean limits(Marks.Kind kind) {
         return switch (kind) {
             case APPEND, APPEND_ANSWER, REJECT, PROPOSAL, READ, SNAPSHOT -> true;

@@ -26,9 +26,9 @@ import java.util.function.LongSupplier;
  * @param limit a limit in real time; after it no further run begins, but the first seed always
  *     runs
  * @param jobs the number of runs at the same time, at least 1
- * @param span the virtual time of the hostile part of each run
+ * @param span the virtual time during which each run injects faults
  * @param allowed the faults that may happen
- * @param sizes the sizes that replace those of the seed
+ * @param sizes sizes that override the seed's choices
  */
 public record Campaign(long firstSeed, int seeds, Duration limit, int jobs, Duration span,
         Set<Fault> allowed, Map<Size, Integer> sizes) {
@@ -41,7 +41,7 @@ public record Campaign(long firstSeed, int seeds, Duration limit, int jobs, Dura
      *
      * @param seeds the number of seeds that were run
      * @param broken the number of seeds that broke a promise
-     * @param firstBroken the first of these
+     * @param firstBroken the verdict of the first seed that broke a promise
      * @param marks for each rare point, how often the runs reached it
      * @param simulated the virtual time of the runs that kept every promise
      * @param operations the client requests in these runs

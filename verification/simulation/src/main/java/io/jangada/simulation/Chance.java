@@ -9,7 +9,8 @@ import java.util.zip.CRC32C;
 
 /**
  * A random generator for one part of a run. Its seed depends only on the run's seed and the name of
- * the part. So one part can draw more or fewer numbers without changing those of the others.
+ * the part. So one part can draw more or fewer numbers without changing the numbers that other
+ * parts draw.
  */
 final class Chance {
     private final SplittableRandom random;

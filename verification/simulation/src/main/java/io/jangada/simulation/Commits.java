@@ -25,8 +25,8 @@ final class Commits {
     private record Log(long member, long term) {}
 
     /**
-     * {@code leader} called {@code index} committed when only the members {@code have} had
-     * acknowledged it.
+     * Records that {@code leader} declared {@code index} committed when only the members in
+     * {@code have} had acknowledged it.
      */
     private record Claim(long leader, long term, long index, Set<Long> have) {}
 
@@ -40,7 +40,7 @@ final class Commits {
     /** Adds the configuration that takes effect at {@code index}. */
     void configuration(long index, ConfState confState) {
         if (configurations.isEmpty()) {
-            covered = index; // The cluster begins there.
+            covered = index; // The cluster's log starts at this index.
         }
         configurations.put(index, confState);
         open.removeIf(claim -> index <= claim.index() && isQuorum(confState, claim.have()));
@@ -57,19 +57,22 @@ final class Commits {
         }
     }
 
-    /** {@code member} acknowledged the log up to {@code index} to the leader of {@code term}. */
+    /**
+     * Records that {@code member} acknowledged the log up to {@code index} to the leader of
+     * {@code term}.
+     */
     void acknowledged(long member, long term, long index) {
         acknowledged.merge(new Log(member, term), index, Math::max);
     }
 
-    /** The leader of {@code term} has an entry of its own term at {@code index}. */
+    /** Records that the leader of {@code term} has an entry of its own term at {@code index}. */
     void own(long term, long index) {
         firsts.merge(term, index, Math::min);
     }
 
     /**
-     * The leader of {@code term} says that {@code index} is committed. It may have been committed
-     * in an earlier term.
+     * Checks the claim by the leader of {@code term} that {@code index} is committed. The entry may
+     * have been committed in an earlier term.
      *
      * @return the term in which the quorum needed the leader's own log, which must therefore be
      *     durable up to {@code index}; 0 if there is no such term
@@ -114,8 +117,8 @@ final class Commits {
     }
 
     /**
-     * Checks that the voters for {@code winner}, including itself, are a quorum of a possible
-     * configuration.
+     * Checks that the members that voted for {@code winner}, including the winner, form a quorum of
+     * a possible configuration.
      */
     void elected(long winner, long term, Set<Long> voted) {
         if (possible(Long.MAX_VALUE).stream().noneMatch(conf -> isQuorum(conf, voted))) {

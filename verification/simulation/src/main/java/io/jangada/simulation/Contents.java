@@ -12,9 +12,10 @@ import io.jangada.server.backup.RevisionBump;
 import java.util.List;
 
 /**
- * What clients can see of a store. Immutable.
+ * The keys, leases and history of a store, as clients see them. Immutable.
  *
- * @param historyHash of the revisions from {@code compactRevision} on; 0 if all earlier revisions are compacted
+ * @param historyHash the hash of the revisions from {@code compactRevision} on; 0 if all earlier
+ *     revisions are compacted
  */
 record Contents(long revision, long compactRevision, long historyHash, List<KeyValue> keyValues,
         List<Lease> leases) {
@@ -32,13 +33,16 @@ record Contents(long revision, long compactRevision, long historyHash, List<KeyV
         }
     }
 
-    /** The contents after a restore with {@code bump}, which either is none or marks the history as compacted. */
+    /**
+     * The contents after a restore with {@code bump}. A bump that adds revisions must also mark the
+     * history as compacted.
+     */
     Contents after(RevisionBump bump) {
         long bumped = revision + bump.revisions();
         return bump.markCompacted() ? new Contents(bumped, bumped, 0, keyValues, leases) : this;
     }
 
-    /** The same keys for the checker. */
+    /** Returns the revision and the keys as the checker's initial state. */
     InitialState initialState() {
         return new InitialState(revision, keyValues.stream().map(Translation::keyValue).toList());
     }

@@ -24,11 +24,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins new clusters from what is left of an old one, as an operator would after the loss of a majority. The new cluster has the old
- * cluster's ID, and a restored one also has its member IDs.
+ * Starts new clusters from the remains of an old one, as an operator would after the loss of a
+ * majority. The new cluster has the old cluster's ID, and a restored one also has its member IDs.
  *
- * <p>The survivor is a copy of one member, from a random moment of the hostile part. The old cluster still runs to its end, so that its own
- * promises are checked. Its members then come back with later terms and longer logs than the survivor's.
+ * <p>The survivor is a copy of one member, taken at a random moment while faults are being
+ * injected. The old cluster still runs to its end, so that its own promises are checked. Its
+ * members then come back with later terms and longer logs than the survivor's.
  */
 final class Disasters {
     private static final int NEW_CLUSTERS_MAX = 2;
@@ -62,7 +63,10 @@ final class Disasters {
         return Duration.ofNanos(chance.below(span.toNanos() + 1));
     }
 
-    /** Decides whether another cluster follows that of {@code world}. It may begin as that one did, from the same file or directory. */
+    /**
+     * Decides whether a new cluster follows the one in {@code world}. The plan may repeat the last
+     * one, with the same backup or directory.
+     */
     Optional<Plan> plan(World world) {
         if (!scenario.faults().contains(Fault.WIPE) || newClusters == NEW_CLUSTERS_MAX
                 || !chance.once(2)) {
@@ -92,7 +96,10 @@ final class Disasters {
                         seat.backend().afterCrash(), seat.origin(), log));
     }
 
-    /** Ends {@code old}, and creates the next cluster. Its hostile part is half as long as the first one. */
+    /**
+     * Ends {@code old}, and creates the next cluster. The new cluster suffers faults for half as
+     * long as the first cluster did.
+     */
     ClusterRun successor(World old, Plan plan) {
         newClusters++;
         last = plan;
@@ -109,7 +116,7 @@ final class Disasters {
         }
     }
 
-    /** Returns what the new cluster begins with. */
+    /** Restores or forces the new cluster, and returns its initial contents. */
     private Contents begin(World world, Plan plan) throws IOException {
         if (plan.way() == Way.BACKUP) {
             world.marks().see(Marks.Point.RESTORED_FROM_A_BACKUP);
@@ -130,7 +137,10 @@ final class Disasters {
         }
     }
 
-    /* The server's code for snapshot files needs a real one. */
+    /**
+     * Restores all voters from a snapshot of {@code source}. This uses a temporary file, because
+     * the server's snapshot code needs a real file.
+     */
     private static Contents restore(World world, MvccStore source, RevisionBump bump)
             throws IOException {
         Contents expected = Contents.of(source).after(bump);
@@ -166,7 +176,10 @@ final class Disasters {
                 seat.members().stream().map(Member::id).toList()));
     }
 
-    /* The member applies its log when it starts. Clients and faults wait for that, so that the state can be compared. */
+    /**
+     * Forces a new cluster from {@code survivor}. The member applies its log when it starts.
+     * Clients and faults wait for that, so that the state can be compared.
+     */
     private Contents force(World world, Survivor survivor, MvccStore whole) throws IOException {
         long id = survivor.id();
         Seat seat = world.sit(id, GroupStart.NEW, List.of(new Member(id, List.of())));

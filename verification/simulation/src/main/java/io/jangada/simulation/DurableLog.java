@@ -52,7 +52,7 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, Lis
         }
     }
 
-    /** A snapshot of a later term may have replaced the entries. */
+    /** Drops the entries if a snapshot of a later term has replaced them. */
     private static DurableLog of(WalRecovery.Group found) {
         List<Entry> entries = found.entries();
         boolean ends = !entries.isEmpty()
@@ -66,7 +66,10 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, Lis
                         || !entry.data().isEmpty()).map(Entry::id).toList());
     }
 
-    /** The changes of membership that a member with this log, and a state up to {@code applied}, does not know to be committed. */
+    /**
+     * The indexes of the membership changes that the member does not know to be committed, given
+     * this log and its {@code applied} index.
+     */
     List<Long> openChanges(long applied) {
         return changes.stream().filter(index -> index > Math.max(hardState.commit(), applied))
                 .toList();
@@ -77,7 +80,7 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, Lis
         return entries.isEmpty() ? begin : entries.getLast();
     }
 
-    /** Whether the log is that of a new member. */
+    /** Whether the log is empty and has no hard state, as on a new member. */
     boolean isEmpty() {
         return equals(EMPTY);
     }
@@ -93,8 +96,8 @@ record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, Lis
     }
 
     /**
-     * Whether the log lacks entries that the member acknowledged: those up to the index of
-     * {@code promised}, in its term.
+     * Whether the log lacks entries that the member acknowledged. {@code promised} has the
+     * acknowledged index, and the term in which the member acknowledged it.
      */
     boolean lacks(EntryId promised) {
         EntryId last = last();

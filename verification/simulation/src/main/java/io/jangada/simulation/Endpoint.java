@@ -28,7 +28,7 @@ final class Endpoint implements Network {
         this.network = network;
     }
 
-    /** Reports that the process of {@code peer} has ended, if this one still runs. */
+    /** Tells this process, if it still runs, that the process of {@code peer} has ended. */
     void reportGone(long peer) {
         if (listener != null) {
             listener.gone(peer);

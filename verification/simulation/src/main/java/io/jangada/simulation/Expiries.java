@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records the expiry of leases, which no client requests, in the history. Checks that no lease
- * expires early (etcd: a lease lives at least for its TTL after it was granted or kept alive).
+ * Adds lease expiries to the history, since no client requests them. Checks that no lease expires
+ * early (etcd: a lease lives at least for its TTL after it was granted or kept alive).
  */
 final class Expiries {
     private static final double SECOND_NANOS = 1e9;
@@ -24,7 +24,7 @@ final class Expiries {
     private final Marks marks;
     private final Clock clock;
     private final Map<Long, Lease> leases = new HashMap<>();
-    /** By lease, the time at which the cluster stored its checkpoint. */
+    /** For each lease, the time at which the cluster stored its checkpoint. */
     private final Map<Long, Long> checkpointNanos = new HashMap<>();
 
     private record Lease(long ttlSeconds, long sinceNanos, long grantIndex) {}
@@ -36,8 +36,8 @@ final class Expiries {
     }
 
     /**
-     * The cluster applied {@code request} for the first time. {@code revision} is the store's
-     * revision after its {@code entry}.
+     * Called when the cluster applied {@code request} for the first time. {@code revision} is the
+     * store's revision after its {@code entry}.
      */
     void applied(InternalRaftRequest request, EntryId entry, long revision) {
         long term = entry.term();
@@ -69,7 +69,10 @@ final class Expiries {
         }
     }
 
-    /** A client received the answer to its keep-alive. */
+    /**
+     * Records a keep-alive whose answer reached the client, and checks that it removed any older
+     * checkpoint.
+     */
     void keptAlive(long id, long ttlSeconds, long askedNanos) {
         if (checkpointNanos.getOrDefault(id, Long.MAX_VALUE) < askedNanos) {
             throw new Violation("a renewal removes the checkpoint",

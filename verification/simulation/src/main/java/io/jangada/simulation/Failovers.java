@@ -10,16 +10,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that the outage after a killed leader is short (ADR 17): the others elect a leader within half
- * an election timeout, and answer the writes that were lost with the old one. The checks apply if
- * nothing else goes wrong meanwhile, and the group uses pre-votes and no leases.
+ * Checks that the outage after a killed leader is short (ADR 17): the others elect a leader within
+ * half an election timeout, and answer the writes that were lost with the old leader. The checks
+ * apply if nothing else goes wrong meanwhile, and the group uses pre-votes and no lease reads.
  */
 final class Failovers {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final World world;
     private final boolean applies;
-    /** Narrow links and slow state machines may delay any answer. */
+    /**
+     * Whether to check that lost writes are answered promptly. Narrow links and slow state machines
+     * may delay any answer.
+     */
     private final boolean answersAtOnce;
     /** For each write without an answer, the process that has proposed it. */
     private final Map<Long, SimulatedMember> open = new TreeMap<>();
@@ -35,7 +38,7 @@ final class Failovers {
                 && !SimulatedMember.maySlowDown(scenario);
     }
 
-    /** {@code process} proposes the client's write {@code number}. */
+    /** Records that {@code process} proposes the client's write {@code number}. */
     void proposed(SimulatedMember process, long number) {
         if (applies) {
             open.put(number, process);
@@ -49,22 +52,25 @@ final class Failovers {
         return applies;
     }
 
-    /** Runs {@code fault} while the next write is on its way. By chance, a fault would rarely hit one. */
+    /**
+     * Runs {@code fault} while the next write is in flight. A fault at a random time would rarely
+     * hit a write.
+     */
     void atNextWrite(Runnable fault) {
         atNextWrite = fault;
     }
 
-    /** A member answers the client's request {@code number}. */
+    /** Records that a member answers the client's request {@code number}. */
     void answered(long number) {
         open.remove(number);
     }
 
-    /** Something happens that may make the current outage longer. */
+    /** Cancels the pending checks, because another fault may prolong the current outage. */
     void disturbed() {
         disturbances++;
     }
 
-    /** {@code process} is about to be killed. */
+    /** Called when {@code process} is about to be killed. */
     void killed(SimulatedMember process) {
         disturbed();
         open.values().removeIf(process::equals);

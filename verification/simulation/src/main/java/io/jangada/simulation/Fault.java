@@ -19,11 +19,11 @@ public enum Fault {
     DELAY,
     /** The members' clocks run at different rates. */
     DRIFT,
-    /** Forcing data to disk takes long. */
+    /** Forcing data to disk takes a long time. */
     SLOW_DISK,
     /**
-     * A write, a force or any other call to the disk fails, with any error that the system has for
-     * it.
+     * A write, a force or any other call to the disk fails, with any error that the operating
+     * system can return for that call.
      */
     FAILED_DISK,
     /** For a while a disk has no room for data, for new files or for changes of existing ones. */
@@ -31,8 +31,8 @@ public enum Fault {
     /** While a member is down, a bit in a file flips or a sector turns to zeros. */
     DAMAGE,
     /**
-     * A member restarts with an empty disk. After the cluster's end, a new one may be restored or
-     * forced from one of its members.
+     * A member restarts with an empty disk. After the cluster has ended, a new one may be restored
+     * or forced from one of its members.
      */
     WIPE,
     /** A member restarts with an older copy of its disk. */
@@ -53,12 +53,13 @@ public enum Fault {
      */
     CHURN,
     /**
-     * The disk of a member that recovers from a loss is copied. After the recovery the member
-     * restarts with that copy.
+     * The simulator copies a member's disk while the member recovers from data loss. After the
+     * recovery, the member restarts with that copy.
      */
     RELAPSE,
     /**
-     * Members restart one by one with the next version of the program, and some of them go back.
+     * Members restart one by one with the next version of the program, and some of them are
+     * downgraded again.
      */
     UPGRADE,
     /** A machine is suspended for a while. Its wall clock goes on, its monotonic clock stops. */

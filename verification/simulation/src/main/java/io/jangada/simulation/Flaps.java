@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Lets the links of the leader flap, in one seed of three. They break and come back within half a tick,
- * and a minority may hear wrongly that the leader is gone. Neither is a reason for an election (ADR 17).
- * With {@link Fault#PARTITION}, a majority may hear it too, while the leader goes on serving reads.
+ * Makes the leader's links flap, for one seed in three. They break and come back within half a
+ * tick, and a minority may get a false report that the leader is gone. Neither is a reason for an
+ * election (ADR 17). With {@link Fault#PARTITION}, a majority may get that report too, while the
+ * leader goes on serving reads.
  */
 final class Flaps {
     private static final Duration QUICK = Duration.ofNanos(100_000);
@@ -32,7 +33,10 @@ final class Flaps {
         over = true;
     }
 
-    /* Heartbeats must bring one minority back before the next one hears a report. */
+    /*
+     * Schedules the next flap, at least an election timeout from now. Heartbeats must correct one
+     * minority's false report before another minority gets one.
+     */
     private void next() {
         Duration timeout = world.scenario().electionTimeout();
         world.later(chance.span(timeout, timeout.multipliedBy(TIMEOUTS_APART_MAX)), () -> {
@@ -67,7 +71,10 @@ final class Flaps {
         }
     }
 
-    /** As a firewall that resets connections, and may stay closed for a while. */
+    /**
+     * Tells all followers that the leader is gone. This imitates a firewall that resets
+     * connections, and may then block them for a while.
+     */
     private void deceiveAll(long leader, List<Long> followers) {
         boolean cuts = chance.once(2);
         world.trace().tell("all hear that member " + leader + " is gone"

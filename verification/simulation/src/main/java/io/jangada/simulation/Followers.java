@@ -35,7 +35,7 @@ final class Followers {
     private final Map<Long, Long> known = new HashMap<>();
     private final Map<Long, Look> looks = new HashMap<>();
 
-    /** {@code message} arrives. The recipient may still drop it. */
+    /** Called when {@code message} arrives. The recipient may still drop it. */
     void arrived(Message message) {
         switch (message) {
             case Message.AppendRequest one -> {
@@ -59,12 +59,15 @@ final class Followers {
         knows(message.to(), index);
     }
 
-    /** {@code member} knows that the log is committed up to {@code index}. */
+    /** Records that {@code member} knows that the log is committed up to {@code index}. */
     void knows(long member, long index) {
         known.merge(member, index, Math::max);
     }
 
-    /** A member sends {@code answer}. */
+    /**
+     * Checks that {@code answer} matches an append that the member received, or an index that it
+     * knows to be committed.
+     */
     void sent(Message.AppendResponse answer) {
         int open = unanswered.merge(new Answer(answer.from(), answer.term(), answer.index()), -1,
                 Integer::sum);
@@ -76,7 +79,7 @@ final class Followers {
         }
     }
 
-    /** Checks the status of {@code member}; null if its process has ended. */
+    /** Checks the status of {@code member}, which is null if its process has ended. */
     void look(long member, @Nullable RaftStatus status) {
         if (status == null) {
             looks.remove(member);

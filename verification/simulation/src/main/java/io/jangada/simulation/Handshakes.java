@@ -43,7 +43,10 @@ final class Handshakes {
         });
     }
 
-    /* A server that joins learns the origin from a member before it starts, so it never meets another empty directory undecided. */
+    /*
+     * Decides whether the two members attempt a handshake now. Two members with undecided origins
+     * never do, because a real server that joins learns the origin from a member before it starts.
+     */
     private boolean isDue(Seat dialer, Seat acceptor) {
         return world.wires().awaitsHandshake(dialer.id(), acceptor.id())
                 && !(dialer.origin().isUndecided() && acceptor.origin().isUndecided())
@@ -97,9 +100,10 @@ final class Handshakes {
                 : Marks.Point.OLD_MEMBER_REFUSED);
     }
 
-    /*
-     * An empty directory belongs to no cluster. A restored one that has never connected has only the backup, so it may join an earlier
-     * restore of that backup.
+    /**
+     * Whether {@code seat} may legitimately join the cluster of {@code old}. An empty directory
+     * belongs to no cluster yet. A restored directory that has never connected has only the backup,
+     * so it may join an earlier restore of that backup.
      */
     private boolean mayJoin(OldMember old, Seat seat) {
         return seat.origin().isUndecided() || (old.origin().isNewCluster()

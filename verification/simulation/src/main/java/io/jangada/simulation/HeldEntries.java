@@ -9,9 +9,14 @@ import java.lang.reflect.Method;
 
 /** Counts the bytes of the log that a process holds in memory, and checks them against their limit. */
 final class HeldEntries {
-    /** The library promises no such figure to its users, so the simulator looks into the node. */
+    /**
+     * The library's API does not expose these sizes, so the simulator reaches them by reflection.
+     */
     private static final Method GROUP = group();
-    /** The pages take a quarter of the limit, and each of them may end with one more entry. */
+    /**
+     * The pages that a member reads back may take a quarter of the limit, and each page may exceed
+     * its share by one entry.
+     */
     private static final int PAGES = 4;
 
     private HeldEntries() {}

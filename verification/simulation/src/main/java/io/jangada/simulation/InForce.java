@@ -36,7 +36,7 @@ final class InForce {
         this.clock = clock;
     }
 
-    /** {@code member} uses the configuration {@code conf}. */
+    /** Records that {@code member} uses the configuration {@code conf}. */
     void look(long member, ConfState conf) {
         History history = histories.computeIfAbsent(member, ignored -> new History(conf));
         if (!history.last.equals(conf)) {
@@ -46,7 +46,7 @@ final class InForce {
         }
     }
 
-    /** A process of {@code member} starts. */
+    /** Called when a process of {@code member} starts. */
     void began(long member) {
         histories.remove(member);
     }

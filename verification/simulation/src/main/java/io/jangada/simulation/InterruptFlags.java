@@ -8,9 +8,9 @@ import io.jangada.raftnode.RaftObserver;
 import java.time.Duration;
 
 /**
- * Plays application code that leaves its thread's interrupt flag set, in one seed of three. Checks
- * that no other code finds the flag: the disk, the network, a client's callback, or the next state
- * machine, observer or metric. All event loops share the thread of the run, which is a
+ * Imitates application code that leaves its thread's interrupt flag set, for one seed in three.
+ * Checks that no other code finds the flag set: the disk, the network, a client's callback, or the
+ * next state machine, observer or metric. All event loops share the thread of the run, which is a
  * {@link SharedThread}.
  */
 final class InterruptFlags {
@@ -36,7 +36,7 @@ final class InterruptFlags {
         }
     }
 
-    /** Checks the flag as {@code code} begins to run. */
+    /** Checks that the flag is clear when {@code code} begins to run. */
     void check(String code) {
         if (Thread.interrupted()) {
             throw invariants.broken("an interrupt flag does not spread",
@@ -44,7 +44,7 @@ final class InterruptFlags {
         }
     }
 
-    /** Metrics that check the flag, and may leave it. */
+    /** Metrics that check the flag, and may leave it set. */
     RaftMetrics metrics() {
         return !leaves ? RaftMetrics.NONE : new RaftMetrics() {
             @Override
@@ -64,7 +64,7 @@ final class InterruptFlags {
         };
     }
 
-    /** An observer that checks the flag, and may leave it. */
+    /** An observer that checks the flag, and may leave it set. */
     RaftObserver observer() {
         return new RaftObserver() {
             @Override

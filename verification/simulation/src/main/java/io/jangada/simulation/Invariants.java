@@ -98,7 +98,10 @@ final class Invariants implements WatchedMachine.Listener {
         return Optional.ofNullable(broken);
     }
 
-    /** {@code member} failed, but not because of its disk. */
+    /**
+     * Records and returns the violation for a failure of {@code member} that its disk did not
+     * cause.
+     */
     Violation unexpected(long member, Throwable failure) {
         if (failure instanceof Violation seen) {
             broken = broken == null ? seen : broken;
@@ -133,12 +136,12 @@ final class Invariants implements WatchedMachine.Listener {
         return effects.stream().filter(Objects::nonNull).count() - 1;
     }
 
-    /** A process of {@code member} starts. Its clock runs at {@code rate}. */
+    /** Called when a process of {@code member} starts. Its clock runs at {@code rate}. */
     void began(long member, double rate) {
         messageChecks.began(member, rate);
     }
 
-    /** {@code message} arrives. Its recipient has not processed it yet. */
+    /** Called when {@code message} arrives. Its recipient has not processed it yet. */
     void arrived(Message message) {
         keep(() -> messageChecks.arrived(message));
         keep(() -> laggards.arrived(message));
@@ -150,17 +153,21 @@ final class Invariants implements WatchedMachine.Listener {
         keep(() -> messageChecks.look(member));
     }
 
-    /** A member answers the client's write {@code number} with {@code error}. */
+    /** Called when a member answers the client's write {@code number} with {@code error}. */
     void failed(long number, EtcdError error) {
         keep(() -> repeats.failed(number, error));
     }
 
-    /** The first member applies an entry with the client's write {@code number}. */
+    /**
+     * Called when the client's write {@code number} is applied for the first time on any member.
+     */
     void written(long number, ApplyResult result) {
         keep(() -> repeats.applied(number, result));
     }
 
-    /** {@code member} answers a linearizable read that it received at {@code cameNanos}. */
+    /**
+     * Checks a linearizable read that {@code member} received at {@code cameNanos} and answers now.
+     */
     void served(long member, long cameNanos) {
         keep(() -> {
             messageChecks.served(member, cameNanos);
@@ -168,16 +175,16 @@ final class Invariants implements WatchedMachine.Listener {
     }
 
     /**
-     * {@code member} answers a read from its state at {@code index}. That state must include
-     * everything from before {@code sinceNanos}.
+     * Checks a read that {@code member} answers from its state at {@code index}. That state must
+     * include every entry that any member applied before {@code sinceNanos}.
      */
     void servedRecent(long member, long index, long sinceNanos) {
         keep(() -> messageChecks.servedRecent(member, index, sinceNanos));
     }
 
     /**
-     * {@code by} sends {@code message}. The member in the message's {@code from} field must keep
-     * what it promises.
+     * Checks {@code message} as member {@code by} sends it. Its promises bind the member in its
+     * {@code from} field, which may differ from {@code by}.
      */
     void sent(long by, Message message) {
         sent(message);
@@ -292,8 +299,8 @@ final class Invariants implements WatchedMachine.Listener {
     }
 
     /**
-     * The disk of {@code member} lost data, perhaps through damage to a few sectors. The member may
-     * not remember its own messages.
+     * Records that the disk of {@code member} lost data, perhaps through damage to a few sectors.
+     * The member may not remember its own messages.
      */
     void forgot(long member, boolean byDamage) {
         messageChecks.oldPromises().lost(member, byDamage);
@@ -307,8 +314,8 @@ final class Invariants implements WatchedMachine.Listener {
     }
 
     /**
-     * Removes the votes of {@code member} for itself. No other member may have received these
-     * requests, so nobody can know that the member has forgotten them.
+     * Removes the votes of {@code member} for itself, except in terms that it won. Its vote
+     * requests may have reached no other member, and then nobody can know that it lost those votes.
      */
     private void dropOwnVotes(long member) {
         votes.entrySet().removeIf(vote -> vote.getKey().member() == member
@@ -317,7 +324,8 @@ final class Invariants implements WatchedMachine.Listener {
     }
 
     /**
-     * {@code member} got an older copy of its disk, from a time when it knew that it had lost data.
+     * Records that {@code member} got an older copy of its disk, from a time when it knew that it
+     * had lost data.
      */
     void relapsed(long member) {
         relapsed.add(member);
@@ -354,7 +362,10 @@ final class Invariants implements WatchedMachine.Listener {
         }
     }
 
-    /** {@code member} starts with an unreadable log. */
+    /**
+     * Called when {@code member} starts with an unreadable log. Throws unless a disk fault explains
+     * that.
+     */
     void unreadable(long member) {
         starting.remove(member);
         messageChecks.oldPromises().found(member, Optional.empty());

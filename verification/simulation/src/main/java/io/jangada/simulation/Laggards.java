@@ -9,27 +9,40 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that every member that can catch up does, while clients write (ADR 15). A leader must keep the
- * entries that such a member needs next, and the member must make progress if nothing is in its way.
+ * Checks that lagging members catch up whenever they can, even while clients write (ADR 15). A
+ * leader must keep the entries that such a member needs next, and the member must make progress if
+ * nothing is in its way.
  */
 final class Laggards {
-    /** Longer than the pauses before a leader offers a snapshot again. */
+    /**
+     * How long a member may make no progress. This exceeds the time that a leader waits before it
+     * offers a snapshot again.
+     */
     private static final long STALL_NANOS = Duration.ofSeconds(12).toNanos();
-    /** A leader gives up a member after five minutes without progress. Its clock may be fast. */
+    /**
+     * How long a leader must keep its log for a member that makes no progress. The leader gives up
+     * after five minutes, but its clock may run fast.
+     */
     private static final long PATIENCE_NANOS = Duration.ofMinutes(4).toNanos();
 
-    /** What the leader of a term has offered a member, and heard from it. */
+    /**
+     * The snapshots that the leader of a term has offered one member, and that member's
+     * acknowledgements.
+     */
     private static final class Way {
         /** The index of the last snapshot, until the member acknowledges it. */
         private long offered;
         private int wastedCount;
-        /** Whether the leader's log once continued from the member's acknowledgement. */
+        /**
+         * Whether the member could, at some point, have caught up from the leader's log without a
+         * snapshot.
+         */
         private boolean wasInLog;
         private long acknowledged;
         private long heardNanos;
     }
 
-    /** A process has stood at these indexes since {@code nanos}. */
+    /** The last and applied index of a process, unchanged since {@code nanos}. */
     private record Stand(SimulatedMember process, long term, long last, long applied, long nanos) {}
 
     private final Clock clock;
@@ -48,7 +61,10 @@ final class Laggards {
         isMild = scenario.isMild();
     }
 
-    /** A member sends {@code message}. */
+    /**
+     * If {@code message} offers a snapshot, checks that the leader has not compacted entries that
+     * it should have kept.
+     */
     void sent(Message message) {
         if (message instanceof Message.InstallSnapshot offer
                 && mustKeepLog(offer.from(), offer.to())) {
@@ -64,7 +80,10 @@ final class Laggards {
         }
     }
 
-    /** {@code message} arrives. */
+    /**
+     * If {@code message} acknowledges a snapshot, checks that the member can continue from the
+     * leader's log.
+     */
     void arrived(Message message) {
         if (!(message instanceof Message.AppendResponse answer)
                 || !mustKeepLog(answer.to(), answer.from())) {
@@ -81,7 +100,7 @@ final class Laggards {
         way.wasInLog |= isInLog;
         if (way.offered > 0 && answer.index() >= way.offered) {
             way.offered = 0;
-            // Once is no fault: a late answer may cross the next offer.
+            // Allow one wasted snapshot: a late answer may cross the next offer.
             if (!isInLog && ++way.wastedCount > 1) {
                 throw violation(answer.from(), "gets one snapshot after the other; after that at "
                         + answer.index() + ", its leader's log begins at " + firstIndex);

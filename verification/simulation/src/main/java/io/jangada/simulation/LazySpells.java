@@ -6,7 +6,10 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.LazyGroup;
 import java.time.Duration;
 
-/** In one seed of three, each member is lazy at random times, whatever its clients do. That may delay what it applies, and nothing else. */
+/**
+ * Switches each member's lazy mode on and off at random, regardless of its clients, for one seed in
+ * three. Lazy mode may delay applying entries, but must have no other effect.
+ */
 final class LazySpells {
     private static final Duration SHORT = Duration.ofMillis(5);
     private static final Duration LONG = Duration.ofSeconds(3);

@@ -70,7 +70,7 @@ final class LeaderFaults {
         world.whenJoint(this::joint);
     }
 
-    /** Causes no more faults. */
+    /** Stops causing faults. */
     void end() {
         over = true;
         onlyReachable = null;
@@ -89,8 +89,8 @@ final class LeaderFaults {
     }
 
     /*
-     * Cuts off several leaders in a row. Each comes back with entries that only it, or only a few members have. Its
-     * successor has had little time to replace them.
+     * Cuts off several leaders in a row. Each comes back with entries that few or no other members
+     * have. Its successor has had little time to replace them.
      */
     private void cutOffLeaders(int rounds) {
         world.wires().heal();
@@ -235,8 +235,8 @@ final class LeaderFaults {
     }
 
     /*
-     * Cuts links while a configuration is joint. Perhaps some other members know by then that it is
-     * joint, but none knows that it is to end.
+     * Cuts links while a configuration is joint. Some other members may already know of the joint
+     * configuration, but none has the entry that leaves it.
      */
     private void joint(SimulatedMember leader) {
         if (over || !faults.contains(Fault.CHURN)) {
@@ -259,8 +259,8 @@ final class LeaderFaults {
     }
 
     /**
-     * Leaves the leader of a joint configuration with a majority of one half, and with as few
-     * members of the other half as possible.
+     * Partitions a joint configuration. The leader's side gets a majority of one voter set, and as
+     * few members of the other set as possible.
      */
     private void isolateOneHalf(SimulatedMember leader) {
         ConfState joint = leader.node().status().confState();

@@ -20,10 +20,7 @@ final class LeaderLogs {
     /** An entry's predecessor and content. */
     private record Place(EntryId before, int data, boolean changesMembers) {}
 
-    /**
-     * A committed entry: its own term, and the term by which a leader had committed it at the
-     * latest.
-     */
+    /** A committed entry: its own term, and the latest term in which it can have been committed. */
     private record Committed(long term, long by) {}
 
     private final Map<EntryId, Place> places = new HashMap<>();
@@ -33,7 +30,7 @@ final class LeaderLogs {
     private final Map<Long, Committed> committed = new HashMap<>();
 
     /**
-     * A leader sends {@code append}.
+     * Checks the entries of {@code append} as a leader sends it.
      *
      * @param applied the leader's applied index; it was not higher when the leader appended the
      *     last of these entries
@@ -48,7 +45,10 @@ final class LeaderLogs {
         }
     }
 
-    /** The leader of {@code term} has {@code id} in its log. */
+    /**
+     * Records that the leader of {@code term} has {@code id} in its log, and checks that against
+     * its earlier messages and the committed entries.
+     */
     private void holds(long term, EntryId id) {
         Long before = logs.computeIfAbsent(term, ignored -> new HashMap<>()).put(id.index(),
                 id.term());
@@ -102,7 +102,7 @@ final class LeaderLogs {
         return committed.containsKey(index);
     }
 
-    /** A member in {@code term} is the first to apply the entry {@code id}. */
+    /** Called when a member in {@code term} is the first to apply the entry {@code id}. */
     void committed(EntryId id, long term) {
         Committed settled = new Committed(id.term(), term);
         committed.put(id.index(), settled);

@@ -25,8 +25,8 @@ import java.util.TreeSet;
 final class Leases {
     private static final long SLACK_NANOS = 1_000_000;
     /**
-     * The length of a lease as a part of the election timeout. The rest makes up for clocks with
-     * different rates.
+     * The length of a lease as a fraction of the election timeout. The rest makes up for clocks
+     * with different rates.
      */
     private static final double LEASE = 0.8;
 
@@ -84,14 +84,14 @@ final class Leases {
         promiseNanos = scenario.electionTimeout().toNanos();
     }
 
-    /** A process of {@code member} starts. Its clock runs at {@code rate}. */
+    /** Records that a process of {@code member} starts. Its clock runs at {@code rate}. */
     void began(long member, double rate) {
         rates.put(member, rate);
         promised.put(member, clock.nanos());
         leading.remove(member); // The period ended with the previous process.
     }
 
-    /** {@code message} arrives. */
+    /** Records the vote requests, heartbeat responses and read requests that arrive. */
     void arrived(Message message) {
         switch (message) {
             case Message.VoteRequest one -> {
@@ -185,7 +185,7 @@ final class Leases {
         }
     }
 
-    /** {@code leader} leads and uses the configuration {@code conf}. */
+    /** Records that {@code leader} leads and uses the configuration {@code conf}. */
     void leads(InTerm leader, ConfState conf) {
         Reign now = leading.get(leader.member());
         if (now == null || !now.is(leader, conf)) {
@@ -197,7 +197,7 @@ final class Leases {
         now.lastNanos = clock.nanos();
     }
 
-    /** The status of {@code member} has not changed. If it led, it still leads. */
+    /** Called when the status of {@code member} has not changed. If it led, it still leads. */
     void stillLeads(long member) {
         Reign now = leading.get(member);
         if (now != null) {
@@ -206,8 +206,8 @@ final class Leases {
     }
 
     /**
-     * {@code member} no longer leads, or leads with another term or configuration. It may have led
-     * as before until now.
+     * Records that {@code member} no longer leads, or leads with another term or configuration. It
+     * may have led as before until now.
      */
     void leadsNoMore(long member) {
         Reign before = leading.remove(member);

@@ -8,10 +8,13 @@ import io.jangada.raftnode.GroupLimits;
  * one seed in three has small ones. Members then read entries back from the disk (ADR 15).
  *
  * @param memoryBytes the size of the committed entries in memory
- * @param diskBytes the size of the log's files above which members give up applied entries
+ * @param diskBytes the size of the log files above which members discard applied entries
  */
 record LogLimits(long memoryBytes, long diskBytes) {
-    /** The default of {@code catchUpEntries}. From here on, a leader keeps its log for every member that lags. */
+    /**
+     * The default of {@code catchUpEntries}. With this value or more, a leader keeps its log for
+     * every member that lags.
+     */
     static final long LONG_LOG_ENTRIES = 5_000;
     private static final LogLimits DEFAULT = new LogLimits(GroupLimits.DEFAULT.logBytesMax(),
             1L << 30);

@@ -11,21 +11,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the bytes of the log's files on the disk of one process, and checks them against the live
- * entries and the limit (ADR 15). The log gives space back only when it begins a segment, so it may
- * exceed a bound while it fills a few of them.
+ * entries and the limit (ADR 15). The log frees space only when it begins a segment, so it may
+ * exceed a bound while it fills a few segments.
  */
 final class LogSpace {
     private static final String SEGMENT_SUFFIX = ".wal";
     private static final int SEQUENCE_DIGITS = 16;
     /** The log copies entries only if that frees four times their size. */
     private static final int LIVE_FACTOR = 4;
-    /** The active segment, the one before it, a prepared and a spare one, and two that wait for a copy. */
+    /**
+     * The segments allowed on top of the live entries: the active one, the one before it, a
+     * prepared one, a spare one, and two whose entries wait to be copied.
+     */
     private static final int EXTRA_SEGMENTS = 6;
     private static final int GRACE_SEGMENTS = 4;
     /** The header and the padding of a record. */
     private static final int RECORD_BYTES = 56;
 
-    /** Notices a bound that stays exceeded, while the log grows and deletes nothing. */
+    /** Detects that the log stays above a bound while it adds several segments and deletes none. */
     private static final class Excess {
         private @Nullable Files since;
 

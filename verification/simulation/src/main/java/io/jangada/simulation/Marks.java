@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Counts how often a run reached each rare point. Code behind a point that no run reaches is not
- * tested. For one thread.
+ * tested. Belongs to one thread.
  */
 public final class Marks {
     /** The kinds of messages. Each is combined with each {@link Fate}. */
@@ -24,7 +24,7 @@ public final class Marks {
         APPEND, APPEND_ANSWER, REJECT, HEARTBEAT, HEARTBEAT_ANSWER, VOTE, PRE_VOTE, SNAPSHOT, HAND_OVER, PROPOSAL, READ, NOTE
     }
 
-    /** What happened to a message that did not arrive normally. */
+    /** The ways in which a message can fail to arrive normally. */
     enum Fate {
         LOST, CUT, BROKEN, LATE, TWICE
     }
@@ -50,7 +50,10 @@ public final class Marks {
 
     private static final SortedSet<String> ALL = names();
     private final SortedMap<String, Long> counts = new TreeMap<>();
-    /** Counted without building names, because some points are reached with every other message. */
+    /**
+     * The counts by enum constant. Building a name each time would be slow, because some points are
+     * reached with every other message.
+     */
     private final Map<Point, Count> points = new EnumMap<>(Point.class);
     private final Map<Kind, Map<Fate, Count>> fates = new EnumMap<>(Kind.class);
 

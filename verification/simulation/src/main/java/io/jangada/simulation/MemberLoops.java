@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 /**
  * The event loops of one simulated process. They pause together or one by one, and end together,
  * even in the middle of a task. They share a clock that may run too fast or too slow, and that
- * stops while the machine is suspended. While a task waits, as for a disk, its loop runs no other
- * task.
+ * stops while the machine is suspended. While a task waits, for example for the disk, its loop runs
+ * no other task.
  */
 final class MemberLoops implements EventLoops {
     private final VirtualEventLoops loops;
@@ -220,7 +220,7 @@ final class MemberLoops implements EventLoops {
             loop.close();
         }
 
-        /** Makes the current task take {@code spanNanos} longer: the next task waits for so long. */
+        /** Makes the current task take {@code spanNanos} longer: the next task waits that long. */
         void spend(long spanNanos) {
             long untilNanos = Math.max(busyUntilNanos, worldNanos()) + spanNanos;
             busyUntilNanos = untilNanos;
@@ -247,7 +247,7 @@ final class MemberLoops implements EventLoops {
             try {
                 while (!kept.isEmpty() && !paused && !busy && !ended) {
                     kept.remove().run();
-                    Interrupts.clear(); // As a real loop does after each task.
+                    Interrupts.clear(); // A real loop also clears the flag after each task.
                 }
             } finally {
                 runs = false;

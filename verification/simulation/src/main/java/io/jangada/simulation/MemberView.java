@@ -4,7 +4,7 @@ package io.jangada.simulation;
 import io.jangada.raftnode.RaftStatus;
 import java.util.Optional;
 
-/** What the checks can observe of members. */
+/** Gives the checks access to the members' status and disks. */
 interface MemberView {
     /**
      * Returns the member's status after its last event loop task, or nothing if its process does

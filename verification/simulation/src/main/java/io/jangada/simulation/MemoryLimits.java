@@ -19,13 +19,17 @@ import java.util.Map;
  * Gives members different amounts of memory for one entry, and checks that no committed entry needs more. A real member would run out of
  * memory at that entry, and again at every start.
  *
- * <p>A member is protected from the entry on that publishes its limit until the one that removes it, while the state has version 3 or
- * later. The need is computed from the entry's result, not taken from the state machine.
+ * <p>The check applies to a member between the entry that publishes its limit and the entry that
+ * removes the member, once the state has version 3 or later. It computes the memory needed from the
+ * entry's result, and does not rely on the state machine's own figure.
  */
 final class MemoryLimits {
     private static final int LIMITS_VERSION = 3;
     private static final int KEY_BYTES_MAX = 10;
-    /** The smallest limit is enough to revoke any lease in one entry: the checker knows no revocation in parts. */
+    /**
+     * Headroom that lets even the smallest limit revoke any lease in one entry. The checker cannot
+     * model a revocation that is split over several entries.
+     */
     private static final int SPARE_BYTES = 2_000;
     private static final int LARGEST_IN_SMALLEST = 3;
     private static final long NEVER = Long.MAX_VALUE;
@@ -36,7 +40,7 @@ final class MemoryLimits {
     private final Map<Long, Long> limits = new HashMap<>();
     /** For each member, the index of the entry that first published its limit. */
     private final Map<Long, Long> published = new HashMap<>();
-    /** For each of those members, the index of the entry that removed it. */
+    /** For each member that published a limit, the index of the entry that removed the member. */
     private final Map<Long, Long> removed = new HashMap<>();
     private long versionIndex = NEVER;
 
@@ -47,26 +51,29 @@ final class MemoryLimits {
         bytesMin = (int) Allowance.deletionBytes(keys, (long) keys * KEY_BYTES_MAX) + SPARE_BYTES;
     }
 
-    /** May give {@code member} little memory. The state's list of members must have it, or get it. */
+    /**
+     * Decides at random whether {@code member} gets a low limit. The member must be in the state's
+     * member list, now or later.
+     */
     void choose(long member) {
         if (isScarce && chance.once(2)) {
             limits.put(member, (long) chance.between(bytesMin, LARGEST_IN_SMALLEST * bytesMin));
         }
     }
 
-    /** The memory of {@code member}. */
+    /** The memory that {@code member} has for one entry. */
     long bytes(long member) {
         return limits.getOrDefault(member, Allowance.ENTRY_BYTES_MAX);
     }
 
-    /** The state has {@code version} from {@code index} on. */
+    /** Records that the state has {@code version} from {@code index} on. */
     void raised(long index, int version) {
         if (version >= LIMITS_VERSION) {
             versionIndex = Math.min(versionIndex, index);
         }
     }
 
-    /** The cluster has carried out {@code request} at {@code index}. */
+    /** Records that the cluster has carried out {@code request} at {@code index}. */
     void done(long index, InternalRaftRequest request) {
         if (request.hasVersionRaise()) {
             raised(index, request.getVersionRaise().getVersion());
@@ -75,7 +82,7 @@ final class MemoryLimits {
         }
     }
 
-    /** The cluster has the members {@code conf} from {@code index} on. */
+    /** Records that the configuration is {@code conf} from {@code index} on. */
     void changed(long index, ConfState conf) {
         published.forEach((member, since) -> {
             if (index > since && !SimulatedMember.isIn(conf, member)) {
@@ -96,7 +103,7 @@ final class MemoryLimits {
         }
     }
 
-    /** The least memory that an entry with {@code response} has needed. */
+    /** A lower bound for the memory that the entry with {@code response} needed. */
     private static long need(MessageLite response) {
         return switch (response) {
             case PutResponse put -> put.hasPrevKv() ? held(List.of(put.getPrevKv())) : 0;

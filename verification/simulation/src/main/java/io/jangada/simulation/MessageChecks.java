@@ -62,17 +62,20 @@ final class MessageChecks {
         return dataLosses;
     }
 
-    /** A process of {@code member} starts. Its clock runs at {@code rate}. */
+    /** Called when a process of {@code member} starts. Its clock runs at {@code rate}. */
     void began(long member, double rate) {
         leases.began(member, rate);
         looks.remove(member);
-        // A crash may have lost entries that the check compares again.
+        // A crash may have lost entries, so compare the next acknowledgement with the disk again.
         acknowledged.keySet().removeIf(by -> by.member() == member);
         followers.look(member, null);
         inForce.began(member);
     }
 
-    /** Checks that leaders have sent the log that {@code member} finds at its start. */
+    /**
+     * Checks that the log that {@code member} finds at its start agrees with the entries that
+     * leaders have sent.
+     */
     void recovered(long member, DurableLog log) {
         List<EntryId> mismatch = logs.mismatch(log.begin(), log.entries());
         if (!mismatch.isEmpty()) {
@@ -82,7 +85,7 @@ final class MessageChecks {
         followers.knows(member, log.hardState().commit());
     }
 
-    /** {@code member} has applied {@code id}. */
+    /** Records that {@code member} has applied {@code id}. */
     void applied(long member, EntryId id) {
         if (!logs.isCommitted(id.index())) {
             // {@link Invariants} compares the entries of all members.
@@ -92,12 +95,14 @@ final class MessageChecks {
         recency.applied(id.index());
     }
 
-    /** {@code member} starts with a state that includes {@code index}. */
+    /** Records that {@code member} starts with a state that includes {@code index}. */
     void holds(long member, long index) {
         followers.knows(member, index);
     }
 
-    /** {@code by} sends {@code message}. It may forward the message for another member. */
+    /**
+     * Called when {@code by} sends {@code message}. It may forward the message for another member.
+     */
     void sent(long by, Message message) {
         look(by);
         dataLosses.sent(message);
@@ -157,7 +162,9 @@ final class MessageChecks {
         }
     }
 
-    /** {@code member} answers a linearizable read that it received at {@code cameNanos}. */
+    /**
+     * Checks a linearizable read that {@code member} received at {@code cameNanos} and answers now.
+     */
     void served(long member, long cameNanos) {
         look(member);
         if (!reads.isAnswered(member, cameNanos)) {
@@ -166,14 +173,14 @@ final class MessageChecks {
     }
 
     /**
-     * {@code member} answers a read from its state at {@code index}. That state must include
-     * everything from before {@code sinceNanos}.
+     * Checks a read that {@code member} answers from its state at {@code index}. That state must
+     * include every entry that any member applied before {@code sinceNanos}.
      */
     void servedRecent(long member, long index, long sinceNanos) {
         recency.served(member, index, sinceNanos);
     }
 
-    /** {@code message} arrives. Its recipient has not processed it yet. */
+    /** Called when {@code message} arrives. Its recipient has not processed it yet. */
     void arrived(Message message) {
         look(message.to());
         dataLosses.met(message.to(), message.from());

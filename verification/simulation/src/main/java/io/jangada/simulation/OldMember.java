@@ -6,7 +6,7 @@ import io.jangada.server.internal.directory.Origin;
 /**
  * A member of an earlier cluster with the same cluster ID. It may come back at any time. Immutable.
  *
- * @param id a member of the current cluster may have the same
- * @param origin what its directory has
+ * @param id the member's ID, which a member of the current cluster may also have
+ * @param origin the origin stored in the member's data directory
  */
 record OldMember(long id, Origin origin) {}

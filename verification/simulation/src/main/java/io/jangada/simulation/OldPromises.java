@@ -29,7 +29,10 @@ final class OldPromises {
         this.clock = clock;
     }
 
-    /** {@code member} acknowledges the entry at {@code index} to the leader of {@code term}. */
+    /**
+     * Records that {@code member} acknowledges the entry at {@code index} to the leader of
+     * {@code term}.
+     */
     void acknowledged(long member, long term, long index) {
         ArrayDeque<Promise> known = promises.computeIfAbsent(member,
                 ignored -> new ArrayDeque<>());
@@ -41,7 +44,10 @@ final class OldPromises {
         }
     }
 
-    /** {@code member} lost data. {@code byDamage} says whether only a few sectors were damaged. */
+    /**
+     * Records that {@code member} lost data. {@code byDamage} says whether only a few sectors were
+     * damaged.
+     */
     void lost(long member, boolean byDamage) {
         ArrayDeque<Promise> known = promises.remove(member);
         if (byDamage && known != null && known.size() == BATCHES) {
@@ -50,8 +56,8 @@ final class OldPromises {
     }
 
     /**
-     * {@code member} starts with {@code log}, or with nothing if it noticed that its log is
-     * damaged.
+     * Checks the {@code log} that {@code member} starts with. The argument is empty if the member
+     * noticed the damage.
      */
     void found(long member, Optional<DurableLog> log) {
         EntryId old = damaged.remove(member);

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Things that leave at the same time and arrive together, in order. More can be added until the
- * clock moves on.
+ * A bundle of client requests, answers or peer messages that are sent over one connection at the
+ * same virtual instant. The receiver gets them together and in order. The sender can add to the
+ * bundle until the clock advances.
  */
 final class Piece {
     private final long leftNanos;
@@ -17,7 +18,7 @@ final class Piece {
         leftNanos = nowNanos;
     }
 
-    /** Whether something that leaves at {@code nowNanos} can be added. */
+    /** Whether a message sent at {@code nowNanos} can still join this piece. */
     boolean takes(long nowNanos) {
         return leftNanos == nowNanos;
     }

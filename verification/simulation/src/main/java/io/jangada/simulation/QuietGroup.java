@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A second group on a member's host, in one seed of three. It has no other member, and writes a few
- * commands at each start. Then it stays quiet, or its state machine throws. The shared log must copy
- * these entries again and again to give space back, and must never lose them (ADR 15). Belongs to a
+ * A second group on a member's host, for one seed in three. It has no other member, and writes a
+ * few commands at each start. Then it stays quiet, or its state machine throws. The shared log must
+ * copy these entries again and again to free space, and must never lose them (ADR 15). Belongs to a
  * machine, and outlives its processes.
  */
 final class QuietGroup {
@@ -32,7 +32,10 @@ final class QuietGroup {
     private final Scenario scenario;
     private final long member;
     private final Chance chance;
-    /** The last command that a state machine has got. */
+    /**
+     * An index that the group is known to have committed, because its state machine was applying
+     * it; 0 if none.
+     */
     private long committed;
 
     QuietGroup(Scenario scenario, long member) {
@@ -45,12 +48,15 @@ final class QuietGroup {
         return Chance.of(seed, "quiet groups").once(3);
     }
 
-    /** Each host has a number of its own, because hosts tell each other about their groups. */
+    /**
+     * The group's ID. It differs from host to host, because hosts tell each other about their
+     * groups.
+     */
     private long group() {
         return SimulatedMember.GROUP + member;
     }
 
-    /** The disk has lost data, which no other member can give back. */
+    /** Records that the disk has lost data. The group has no other member to recover it from. */
     void lost() {
         committed = 0;
     }

@@ -22,7 +22,7 @@ final class Quorums {
     private final Map<InTerm, Map<Long, Long>> acknowledged = new HashMap<>();
     private final Map<InTerm, Long> committed = new HashMap<>();
 
-    /** {@code message} arrives, and its recipient may count it. */
+    /** Records a vote or an acknowledgement that has arrived, and that its recipient may count. */
     void arrived(Message message) {
         switch (message) {
             case Message.VoteResponse one when one.granted() -> votes
@@ -37,7 +37,8 @@ final class Quorums {
     }
 
     /**
-     * Checks that {@code leader} leads rightfully.
+     * Checks that a quorum elected {@code leader}, and acknowledged each index that it has
+     * committed since.
      *
      * @param index the leader's commit index
      * @param first the first entry of the leader's own term in its log

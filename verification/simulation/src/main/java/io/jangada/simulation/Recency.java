@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks reads that may return old data: they must see everything that any member had applied
- * before the allowed time.
+ * Checks reads with bounded staleness. Such a read must see every entry that any member applied
+ * longer ago than the allowed lag.
  */
 final class Recency {
     private final Clock clock;
-    /** For each index, the time at which the first member applied it; the time is the key. */
+    /** Maps a time to the highest index that any member had applied by then. */
     private final TreeMap<Long, Long> applied = new TreeMap<>();
     private long newest;
 
@@ -19,7 +19,7 @@ final class Recency {
         this.clock = clock;
     }
 
-    /** A member has applied {@code index}. */
+    /** Records that a member has applied {@code index}. */
     void applied(long index) {
         if (index > newest) {
             newest = index;
@@ -28,8 +28,8 @@ final class Recency {
     }
 
     /**
-     * {@code member} answers a read from its state at {@code index}. That state must include
-     * everything from before {@code sinceNanos}.
+     * Checks a read that {@code member} answers from its state at {@code index}. That state must
+     * include every entry that any member applied before {@code sinceNanos}.
      */
     void served(long member, long index, long sinceNanos) {
         Map.Entry<Long, Long> due = applied.lowerEntry(sinceNanos);

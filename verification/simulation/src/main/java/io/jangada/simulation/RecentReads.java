@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends reads that may return old data to random members, from time to time. */
+/** Sends reads with bounded staleness to random members, from time to time. */
 final class RecentReads {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
     private static final Duration LAG_MIN = Duration.ofMillis(20);

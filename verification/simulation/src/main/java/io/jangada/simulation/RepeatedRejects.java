@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that a leader does not repeat a refused append as fast as the network allows. If the
- * leader believes that the member has the entries that the member says it lacks, one append per
- * heartbeat is enough.
+ * Checks that a leader does not repeat a refused append as fast as the network allows. If a member
+ * reports that it lacks entries that the leader believes it has, one append per heartbeat is
+ * enough.
  */
 final class RepeatedRejects {
     /**
@@ -42,7 +42,7 @@ final class RepeatedRejects {
         windowNanos = scenario.electionTimeout().toNanos();
     }
 
-    /** A member rejects an append. */
+    /** Counts {@code reject}, and throws if the member has repeated it too often. */
     void sent(Message.AppendReject reject) {
         var denial = new Denial(reject.from(), reject.to(), reject.term(), reject.index(),
                 reject.hint());

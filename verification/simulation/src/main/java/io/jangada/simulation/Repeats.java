@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks what a client relies on when it repeats a write: a {@linkplain EtcdError#isRefusal refused}
- * write has no effect, now or later, and no member repeats a write by itself. Writes are named by the
- * numbers in their proposals.
+ * Checks the guarantees that let a client retry a write: a {@linkplain EtcdError#isRefusal refused}
+ * write has no effect, now or later, and no member repeats a write by itself. Writes are identified
+ * by the numbers in their proposals.
  */
 final class Repeats {
     private final Map<Long, ApplyResult> results = new HashMap<>();
     private final Map<Long, EtcdError> refusals = new HashMap<>();
 
-    /** A member answered the write {@code number} with {@code error}. */
+    /** Records that a member answered the write {@code number} with {@code error}. */
     void failed(long number, EtcdError error) {
         if (error.isRefusal()) {
             refusals.put(number, error);
@@ -23,7 +23,7 @@ final class Repeats {
         }
     }
 
-    /** The cluster applied an entry with the write {@code number}. */
+    /** Records that the cluster applied an entry with the write {@code number}. */
     void applied(long number, ApplyResult result) {
         if (results.put(number, result) != null) {
             throw new Violation("one write makes one entry",

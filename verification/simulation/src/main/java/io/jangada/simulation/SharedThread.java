@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Gives a run a thread of its own, which counts as one of a host's shared threads. The library clears
- * the interrupt flag only on those. The caller's own flag never reaches the run.
+ * Gives a run a thread of its own, which counts as one of a host's shared threads. The library
+ * clears the interrupt flag only on such threads. The caller's own flag never reaches the run.
  */
 final class SharedThread {
     private SharedThread() {}

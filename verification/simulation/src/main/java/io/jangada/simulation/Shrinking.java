@@ -36,7 +36,7 @@ public final class Shrinking {
         return shrink(Simulation::run, broken, runsMax);
     }
 
-    /** The same with a given way to run scenarios. */
+    /** Like {@link #shrink(Verdict.Broken, int)}, but runs the scenarios with {@code runner}. */
     static Verdict.Broken shrink(Function<Scenario, Verdict> runner, Verdict.Broken broken,
             int runsMax) {
         Shrinking shrinking = new Shrinking(runner, broken, runsMax);

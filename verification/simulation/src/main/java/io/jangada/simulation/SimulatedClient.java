@@ -72,7 +72,7 @@ final class SimulatedClient {
         over = true;
     }
 
-    /** Whether the client waits for no answer. */
+    /** Whether the client has no request in flight. */
     boolean isIdle() {
         return idle;
     }
@@ -124,8 +124,8 @@ final class SimulatedClient {
     }
 
     /**
-     * Checks the open request for a timeout. One timer is enough, because a client has one open
-     * request at a time.
+     * Schedules a timeout check for the open request. One timer is enough, because a client has one
+     * open request at a time.
      */
     private void lookIn(Duration span) {
         if (!looks) {

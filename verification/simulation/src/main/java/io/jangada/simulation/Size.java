@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-/** A number that a {@link Scenario} has for each run. */
+/** A numeric parameter of a {@link Scenario}. */
 public enum Size {
     /** Voters at the start, at least 1; a seed chooses 1 to 7. */
     VOTERS(1),

@@ -14,7 +14,7 @@ import java.util.Set;
  * led for an election timeout.
  */
 final class SteadyLeader {
-    /** The faults that are no reason for an election. */
+    /** The faults that must not cause an election. */
     private static final Set<Fault> HARMLESS = EnumSet.of(Fault.DRIFT, Fault.REPLAY);
 
     private final Clock clock;
@@ -34,7 +34,7 @@ final class SteadyLeader {
         electionTimeoutNanos = scenario.electionTimeout().toNanos();
     }
 
-    /** {@code member} sends its first message as the leader of {@code newTerm}. */
+    /** Called when {@code member} sends its first message as the leader of {@code newTerm}. */
     void elected(long member, long newTerm) {
         if (applies && ledNanos > electionTimeoutNanos) {
             throw new Violation("no election without a fault", "member " + member
@@ -46,7 +46,10 @@ final class SteadyLeader {
         ledNanos = 0;
     }
 
-    /** {@code message} arrives. Entries may keep a follower from campaigning, but only by luck. */
+    /**
+     * Checks that heartbeats arrive at most an election timeout apart. Appends do not count: they
+     * may keep a follower from campaigning, but only by luck.
+     */
     void arrived(Message message) {
         if (applies && message instanceof Message.Heartbeat beat) {
             Long before = heard.put(new InTerm(beat.to(), beat.term()), clock.nanos());
@@ -58,7 +61,7 @@ final class SteadyLeader {
         }
     }
 
-    /** The leader of {@code inTerm} sends a message. */
+    /** Called when the leader of {@code inTerm} sends a message. */
     void leads(long inTerm) {
         if (inTerm == term) {
             ledNanos = clock.nanos() - electedNanos;

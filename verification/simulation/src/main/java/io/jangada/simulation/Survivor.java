@@ -16,22 +16,27 @@ import java.util.List;
 /**
  * The directory of a member at the moment when all others are lost. Every method works on a copy.
  *
- * @param founders the members that its first start was told of
- * @param log what {@code disk} has
+ * @param founders the initial members that it was configured with at its first start
+ * @param log the log on {@code disk}
  */
 record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend backend,
         Origin origin, DurableLog log) {
 
     private static final int CRASHES_MAX = 2;
-    /** About the number of disk operations that forcing needs. */
+    /** Roughly the number of disk operations that forcing a new cluster takes. */
     private static final int OPERATIONS_MAX = 30;
 
-    /** The state that the member last made durable. A backup from that time has the same. */
+    /**
+     * The state that the member last made durable. A backup from that time has the same contents.
+     */
     MvccStore durableState() {
         return MvccStore.open(backend.afterCrash());
     }
 
-    /** The state that {@code snapshot save --data-dir} writes. Checks that it has the whole log. */
+    /**
+     * The state that {@code snapshot save --data-dir} writes. Checks that the state includes the
+     * whole log.
+     */
     MvccStore wholeState(Marks marks) throws IOException {
         MvccStore store = durableState();
         WholeLog check = new WholeLog(log);
@@ -47,7 +52,10 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
         return store;
     }
 
-    /** Puts this directory into {@code seat}, as {@code --force-new-cluster} leaves it. The machine may crash meanwhile, and begin again. */
+    /**
+     * Puts this directory into {@code seat}, as {@code --force-new-cluster} leaves it. The machine
+     * may crash during the operation, which then starts over.
+     */
     void force(Seat seat, World world, Chance chance) throws IOException {
         WalConfig wal = SimulatedMember.wal(world.scenario());
         MemoryDisk forced = disk.copy();

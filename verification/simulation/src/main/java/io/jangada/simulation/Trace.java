@@ -36,7 +36,7 @@ final class Trace {
         }
     }
 
-    /** Adds an event without text, for events that are too frequent for it. */
+    /** Adds an event to the hash only. Use this for events that are too frequent to log. */
     void count(long one, long other) {
         counted = mixed(mixed(counted, one), other);
         events++;

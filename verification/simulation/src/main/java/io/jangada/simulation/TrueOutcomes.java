@@ -31,7 +31,7 @@ final class TrueOutcomes {
         return ++lastNumber;
     }
 
-    /** The cluster applied the proposal {@code number}. */
+    /** Records that the cluster applied the proposal {@code number}. */
     void applied(long number, ApplyResult result) {
         outcomes.put(number, switch (result) {
             case ApplyResult.Done(MessageLite response, long revision) ->
@@ -40,12 +40,17 @@ final class TrueOutcomes {
         });
     }
 
-    /** The client got no answer to {@code operation}, whose proposal has {@code number}. */
+    /**
+     * Records that the client got no answer to {@code operation}, whose proposal has
+     * {@code number}.
+     */
     void untold(Operation operation, long number) {
         untold.put(operation.id(), number);
     }
 
-    /** Returns {@code told} with all outcomes. Call it when the cluster applies nothing more. */
+    /**
+     * Returns {@code told} with all outcomes. Call it after the cluster has applied its last entry.
+     */
     History of(History told, long nowNanos) {
         List<Operation> operations = new ArrayList<>();
         for (Operation each : told.operations()) {

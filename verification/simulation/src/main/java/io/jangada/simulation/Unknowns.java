@@ -18,8 +18,8 @@ final class Unknowns {
     }
 
     /**
-     * A client has given up waiting for the answer to {@code request}. Each value is written only
-     * once, so it identifies the request.
+     * Records that a client has given up waiting for the answer to {@code request}. Each value is
+     * written only once, so it identifies the request.
      */
     void ended(Request request) {
         marks.see(Marks.Point.UNKNOWN);
@@ -33,7 +33,7 @@ final class Unknowns {
         }
     }
 
-    /** The cluster applied {@code request}. */
+    /** Records that the cluster applied {@code request}. */
     void applied(InternalRaftRequest request) {
         if (request.hasPut()) {
             applied.add(request.getPut().getValue());
@@ -43,7 +43,7 @@ final class Unknowns {
         }
     }
 
-    /** The cluster applies nothing more. */
+    /** Called when the cluster applies nothing more. */
     void end() {
         if (!unknown.isEmpty()) {
             marks.see(Marks.Point.UNKNOWN_AND_NEVER_APPLIED);

@@ -47,7 +47,7 @@ public sealed interface Verdict {
      * @param at the virtual time of the violation
      * @param what the promise and what was seen
      * @param cause the exception that reported the violation
-     * @param lines the last events before
+     * @param lines the last events before the violation
      */
     record Broken(Scenario scenario, long traceHash, SortedMap<String, Long> marks, Duration at,
             String what, Throwable cause, List<String> lines)

@@ -16,35 +16,38 @@ import java.util.List;
 /**
  * Wraps the server's state machine, and reports everything that it applies.
  *
- * @param member the member of the state machine
+ * @param member the ID of the member that runs the state machine
  * @param machine the server's state machine
  * @param listener gets the reports
- * @param habits what the state machine does besides its work
+ * @param habits the side effects to add to the state machine's calls
  */
 record WatchedMachine(long member, StateMachine<ApplyResult> machine, Listener listener,
         Habits habits)
         implements
             StateMachine<ApplyResult> {
 
-    /** Learns what a state machine does. */
+    /** Receives the states that a state machine starts from, and the entries that it applies. */
     interface Listener {
-        /** The state machine of {@code member} starts with the state {@code at}. */
+        /** Called when the state machine of {@code member} starts with the state {@code at}. */
         void began(long member, AppliedState at);
 
-        /** {@code member} applies a command. */
+        /** Called when {@code member} applies a command. */
         void applied(long member, Command command, ApplyResult result);
 
-        /** {@code member} applies a change of membership. */
+        /** Called when {@code member} applies a change of membership. */
         void changed(long member, EntryId id, ConfState result);
     }
 
-    /** What a state machine does around each call on a shared thread. */
+    /**
+     * Side effects, such as a delay or an interrupt, that run before and after each call of a state
+     * machine on a shared thread.
+     */
     interface Habits {
         Habits NONE = new Habits() {};
 
         default void before() {}
 
-        /** The call has applied {@code count} commands. */
+        /** Runs after a call that applied {@code count} commands. */
         default void after(int count) {}
     }
 

@@ -34,9 +34,9 @@ final class WholeLog implements WatchedMachine.Listener {
         applied.add(id);
     }
 
-    /** {@code member} applies nothing more. */
+    /** Runs the check, after {@code member} has applied its last entry. */
     void end(long member) {
-        // A snapshot from the leader replaces a log that lacks its last entry.
+        // If the log lacks the state's last entry, a snapshot from the leader has replaced the log.
         List<EntryId> expected = log.has(base.index(), base.term())
                 ? log.applicable().stream().filter(id -> id.index() > base.index()).toList()
                 : List.of();
