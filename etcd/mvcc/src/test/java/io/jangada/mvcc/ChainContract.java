@@ -20,15 +20,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the changes of a key hang together, on every backend: links, milestones, tombstones. */
+/** Tests the chain of a key's changes on every backend: links, milestones and tombstones. */
 public abstract class ChainContract {
-    /** A key that changes a few hundred times, one that begins with it, and one before both. */
+    /**
+     * A key that changes a few hundred times, a key that has it as a prefix, and a key that sorts
+     * before both.
+     */
     private static final List<String> KEYS = List.of("hot", "hot\0", "cold");
 
     /** A new, empty backend. */
     protected abstract Backend newBackend();
 
-    /** What a restart finds of {@code backend}, persisted before; closes it if need be. */
+    /**
+     * Reopens {@code backend}, which was persisted, as a restart would. Closes it first if
+     * necessary.
+     */
     protected abstract Backend restarted(Backend backend);
 
     @ParameterizedTest
@@ -110,7 +116,8 @@ public abstract class ChainContract {
                 }
                 most = Math.max(most, counting.gets);
             }
-            // The latest, those from a milestone back to the one after what is sought, and that.
+            // A search reads the latest row, the rows from a milestone back to just after the
+            // wanted row, and the wanted row.
             assertThat(most).isEqualTo(Link.MILESTONE_CHANGES + 2);
         }
     }

@@ -9,12 +9,15 @@ import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
 import java.util.Optional;
 
-/** A backend that counts the rows asked for one by one, those of CURRENT and HISTORY that cursors come to, and the news of deletions, and measures what is written at once. One thread's. */
+/**
+ * A backend that counts point reads, the rows that cursors visit in CURRENT and HISTORY, and calls
+ * of {@code deletedMany}. It also records the size of the largest batch. Belongs to one thread.
+ */
 final class CountingBackend implements Backend {
     long gets;
-    /** Of CURRENT. */
+    /** The number of rows visited in CURRENT. */
     long rows;
-    /** Of HISTORY. */
+    /** The number of rows visited in HISTORY. */
     long changes;
     long batchBytesMax;
     int deletedMany;

@@ -33,7 +33,7 @@ final class HistoryHashTest {
         fill();
         StoreContract.compact(store, 3);
         assertThat(hash(3)).isEqualTo(crc(PUT_AT_3));
-        // At 5 the key is gone, so that nothing of it before the compact revision counts.
+        // The key no longer exists at revision 5, so the hash omits its compacted changes.
         assertThat(hash(5)).isEqualTo(crc(DELETE_AT_4 + PUT_AT_5));
     }
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store out of another one's history holds the same, and goes on as that one does. */
+/**
+ * A store that imports another store's history has the same contents, and behaves the same
+ * afterwards.
+ */
 class HistoryImportTest {
 
     @ParameterizedTest

@@ -25,11 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KeyCountsTest {
     private static final RangeOptions COUNT = RangeOptions.LATEST.returning(Content.COUNT);
 
-    /** Tasks of both threads, which the test runs when it likes. */
+    /** The tasks of the background thread and of the apply loop. The test decides when they run. */
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final CountingBackend backend = new CountingBackend(new MemoryBackend());
 
-    /* Surveys are under way, and end, between any two batches. */
+    /* Surveys start and finish at random points between batches. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void countsAreExactWhateverIsWrittenMeanwhile(long seed) throws IOException {
@@ -152,7 +152,7 @@ final class KeyCountsTest {
         }
     }
 
-    /** Behind a part that is known is one that nobody has looked at. */
+    /** The first survey counts a part of the table, and leaves the rest as an uncounted section. */
     @Test
     void aSurveyReadsALimitedNumberOfRows() {
         try (MvccStore store = MvccStore.open(backend)) {
@@ -183,7 +183,10 @@ final class KeyCountsTest {
         }
     }
 
-    /** Starts of sections are kept in memory: there are none within keys that are alike for so long. */
+    /**
+     * The start keys of sections stay in memory, so a survey does not split between keys with a
+     * long common prefix.
+     */
     @Test
     void longKeysThatAreAlikeAreNotToldApart() {
         String prefix = "x".repeat(1_000);
@@ -221,7 +224,10 @@ final class KeyCountsTest {
                 ByteString.EMPTY)).isEqualTo(200L * 3 * KeyCounts.SECTIONS_MAX);
     }
 
-    /** Else a survey of one section of a large table would have all the others looked at again. */
+    /**
+     * Otherwise, splitting one section of a large table would trigger new surveys of all the
+     * others.
+     */
     @Test
     void longSectionsStayAsTheyAreWhenOneIsCut() {
         List<Section> sections = new ArrayList<>();
@@ -258,7 +264,7 @@ final class KeyCountsTest {
         batch.commit();
     }
 
-    /** How many rows it reads to count all keys. */
+    /** Returns the number of rows that the store reads to count all keys. */
     private long rowsToCount(MvccStore store) {
         long before = backend.rows;
         try (ReadView view = store.view()) {

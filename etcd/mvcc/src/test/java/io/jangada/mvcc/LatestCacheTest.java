@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What writers are spared to ask the backend, and that the bound holds. */
+/** The cache saves backend reads, and stays within its size limit. */
 final class LatestCacheTest {
     private static final long BYTES_MAX = 64 << 10;
 
@@ -231,7 +231,7 @@ final class LatestCacheTest {
         return reader.get(Table.CURRENT, StoreContract.bytes(key)).map(ByteString::toStringUtf8);
     }
 
-    /** Rows, and which of them were asked for. */
+    /** A backend state that records which rows were read. */
     private static final class State implements BackendReader {
         private final Map<ByteString, ByteString> rows = new HashMap<>();
         private final List<String> asked = new ArrayList<>();

@@ -297,7 +297,7 @@ final class LiveBytesTest {
 
     private void finishCompaction() {
         while (store.compactStep(7)) {
-            // The next step.
+            // The condition does the work.
         }
     }
 

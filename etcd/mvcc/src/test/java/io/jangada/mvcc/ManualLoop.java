@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 
-/** An event loop that runs when told to. */
+/** An event loop that runs tasks only when the test asks it to. */
 final class ManualLoop implements Executor {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
 
@@ -25,7 +25,7 @@ final class ManualLoop implements Executor {
 
     void runAll() {
         while (runOne()) {
-            // The next one.
+            // The condition does the work.
         }
     }
 }

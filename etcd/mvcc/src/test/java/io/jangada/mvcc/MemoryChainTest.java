@@ -4,7 +4,7 @@ package io.jangada.mvcc;
 import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.MemoryBackend;
 
-/** Chains in memory. */
+/** Runs {@link ChainContract} on the backend in memory. */
 final class MemoryChainTest extends ChainContract {
     @Override
     protected Backend newBackend() {

@@ -4,7 +4,7 @@ package io.jangada.mvcc;
 import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.MemoryBackend;
 
-/** The store in memory. */
+/** Runs {@link StoreContract} on the backend in memory. */
 final class MemoryStoreTest extends StoreContract {
     @Override
     protected Backend newBackend() {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What the store should do, done naively: a list of all changes, replayed for every question. */
+/** A naive model of the store. It keeps a list of all changes, and replays them for every query. */
 final class Model {
     /** One change; {@code keyValue} of a deletion has the key and the revision. */
     record Step(EventType type, KeyValue keyValue) {}
@@ -85,7 +85,7 @@ final class Model {
                 .toList();
     }
 
-    /** The definition of a range, written down a second time. */
+    /** An independent implementation of {@link KeyRange#contains}. */
     static boolean contains(KeyRange range, ByteString key) {
         ByteString end = range.rangeEnd();
         if (end.isEmpty()) {

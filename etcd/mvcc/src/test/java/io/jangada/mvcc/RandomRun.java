@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Does the same to a store, to one that never deletes compacted rows, and to the model. */
+/**
+ * Applies the same random operations to a store, to a second store that never deletes compacted
+ * rows, and to the model.
+ */
 final class RandomRun {
     private static final byte[] ALPHABET = {0, 1, 'a', 'b', (byte) 0x80, (byte) 0xff};
 
@@ -23,7 +26,10 @@ final class RandomRun {
     private final MvccStore lazy;
     private long batches;
 
-    /** Keys are of 1 to {@code keyBytesMax} bytes, of 6 kinds: with 1 byte each key changes much. */
+    /**
+     * Keys have 1 to {@code keyBytesMax} bytes from an alphabet of six. With 1 byte, each key
+     * changes often.
+     */
     RandomRun(long seed, MvccStore store, MvccStore lazy, int keyBytesMax) {
         this.seed = seed;
         this.keyBytesMax = keyBytesMax;
@@ -167,7 +173,7 @@ final class RandomRun {
         };
     }
 
-    /** One of sixteen is so long that it is kept only once. */
+    /** One value in sixteen is so large that the store keeps it only in HISTORY. */
     private ByteString value() {
         ByteString number = Rows.number(random.nextLong());
         return random.nextInt(16) == 0

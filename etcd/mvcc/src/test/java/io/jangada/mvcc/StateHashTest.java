@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores that applied the same have the same hash, however far deletion has come; others have not. */
+/**
+ * Stores that applied the same changes have the same hash, however many compacted rows they have
+ * deleted. Stores with different data have different hashes.
+ */
 class StateHashTest {
     private static final int KEYS = 12;
 

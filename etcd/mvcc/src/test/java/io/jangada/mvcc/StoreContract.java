@@ -20,14 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a store must do on every backend. */
+/** The tests that a store must pass on every backend. */
 public abstract class StoreContract {
     static final ByteString APPLIED = ByteString.copyFromUtf8("applied");
 
     /** A new, empty backend. */
     protected abstract Backend newBackend();
 
-    /** What a restart finds of {@code backend}, persisted before; closes it if need be. */
+    /**
+     * Reopens {@code backend}, which was persisted, as a restart would. Closes it first if
+     * necessary.
+     */
     protected abstract Backend restarted(Backend backend);
 
     static ByteString bytes(String text) {
@@ -64,7 +67,10 @@ public abstract class StoreContract {
         randomOperationsMatchTheModel(seed, cacheBytesMax, keyBytesMax);
     }
 
-    /* As when a member stops while its apply loop is at work: native memory must not go under it. */
+    /*
+     * A member may stop while its apply loop is in a batch. The store must not free native memory
+     * that the batch still reads.
+     */
     @Test
     void anOpenBatchReadsOnWhenItsStoreIsClosedAndIsNotCommitted() {
         MvccStore store = MvccStore.open(newBackend());
@@ -113,7 +119,7 @@ public abstract class StoreContract {
         }
     }
 
-    /** Twenty keys, whose values are longer and longer, and the eighth of which is deleted. */
+    /** Puts twenty keys with values of increasing size, and deletes the eighth key. */
     private static void putOfManyLengths(MvccStore store) {
         for (int i = 0; i < 20; i++) {
             put(store, "key" + i, "v".repeat(4 * i * i * i));
@@ -144,7 +150,7 @@ public abstract class StoreContract {
         }
     }
 
-    /** Else whoever deletes all would need as much memory as there is data. */
+    /** Otherwise, deleting all keys would need as much memory as the data takes. */
     @Test
     void aDeletionReadsFewLongValuesThatNobodyAskedFor() throws IOException {
         try (MvccStore store = MvccStore.open(newBackend())) {
@@ -258,7 +264,10 @@ public abstract class StoreContract {
         }
     }
 
-    /** Looked at by itself: what a stream leaves out, the streams of two stores leave out alike. */
+    /**
+     * Checks the leases directly. Comparing the streams of two stores would miss anything that both
+     * streams omit.
+     */
     @Test
     void aRestoredStoreHasTheLeasesWithTheirKeys() throws IOException {
         try (MvccStore source = MvccStore.open(newBackend());

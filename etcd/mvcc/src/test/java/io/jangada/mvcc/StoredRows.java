@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
-/** What the tables of a store hold, read row by row past the store's own rules. */
+/** Reads the raw rows of a store's tables, bypassing the store's own read logic. */
 final class StoredRows {
     private StoredRows() {}
 

@@ -13,11 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How versions and their links are written, and what is refused. */
+/** The encoding of versions and their links, and the invalid rows that decoding refuses. */
 final class VersionTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
     private static final KeyValue PUT_AT_300 = new KeyValue(KEY, 2, 300, 2, KEY, 0);
-    /** Of the put at 300, sub 1: second change, after a put at 2, sub 0. */
+    /**
+     * The header of a put at revision 300, sub 1. It is the key's second change, after a put at
+     * revision 2, sub 0.
+     */
     private static final String HEADER = "02" + "ac02" + "02" + "ab02" + "00";
     private static final String CONTENT = "0a0161" + "1002" + "18ac02" + "2002" + "2a0161";
 
@@ -91,7 +94,7 @@ final class VersionTest {
                 .isInstanceOf(CorruptStoreException.class);
     }
 
-    /** Rows of the first programs end with the length. */
+    /** In rows from early program versions, nothing follows the length. */
     @Test
     void aRowThatStandsForALongKeyValueMayNotTellItsNumbers() {
         ByteString row = bytes(HEADER + "00" + "0000400e");
@@ -101,7 +104,10 @@ final class VersionTest {
         assertThat(Version.keyValueBytes(link, row, row.size())).isEqualTo(0x400e);
     }
 
-    /** Who keeps keys without their values would keep these too. */
+    /**
+     * If the key shared the row's bytes, a caller that keeps only the key would keep the value in
+     * memory too.
+     */
     @Test
     void aKeyHasItsOwnBytes() {
         byte[] stored = PUT_AT_300.encode().toByteArray();
@@ -128,20 +134,20 @@ final class VersionTest {
     @ParameterizedTest
     @ValueSource(strings = {
         "00" + "05" + "00" + "00", // the chain has had no change
-        "01" + "00" + "00" + "00", // at no revision
-        "01" + "00" + "01" + "00", // the same, and a tombstone
+        "01" + "00" + "00" + "00", // revision 0
+        "01" + "00" + "01" + "00", // a tombstone at revision 0
         "02" + "05" + "00" + "00", // second change, nothing before it
         "01" + "05" + "00" + "02" + "00", // first change, something before it
-        "02" + "05" + "00" + "01" + "00", // before it comes itself
-        "02" + "05" + "00" + "01" + "02", // before it comes a later one of its transaction
-        "02" + "05" + "00" + "06" + "00", // before it comes one at revision 0
-        "01" + "05" + "00" + "06" + "01", // the same, written as if it were none
-        "02" + "05" + "00" + "07" + "00", // before it comes one before all revisions
-        "02" + "05" + "00" + "ffffffffffffffffff01" + "00", // an endless way back
+        "02" + "05" + "00" + "01" + "00", // links to itself
+        "02" + "05" + "00" + "01" + "02", // links to a later change of its transaction
+        "02" + "05" + "00" + "06" + "00", // links to a put at revision 0
+        "01" + "05" + "00" + "06" + "01", // links to revision 0, encoded like NONE
+        "02" + "05" + "00" + "07" + "00", // links to a negative revision
+        "02" + "05" + "00" + "ffffffffffffffffff01" + "00", // a negative distance
         "01" + "ffffffffffffffffff01" + "00" + "00", // a revision below 0
-        "ffffffffffffffffff01" + "05" + "00" + "02" + "00", // so many changes there cannot be
-        "01" + "05" + "8080808020" + "00", // so many changes one transaction cannot have
-        "01" + "05" + "ffffffffffffffffffff" + "00", // a number without end
+        "ffffffffffffffffff01" + "05" + "00" + "02" + "00", // a negative number of changes
+        "01" + "05" + "8080808020" + "00", // sub is too large
+        "01" + "05" + "ffffffffffffffffffff" + "00", // a varint that is too long
     })
     void refusesAHeaderThatCannotBe(String header) {
         assertThatThrownBy(() -> Version.decode(bytes(header + CONTENT)))
@@ -150,12 +156,12 @@ final class VersionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {
-        "01" + "05" + "00" + "00" + CONTENT, // changed at 5, and at 300
-        "01" + "ac02" + "01" + "00" + CONTENT, // a deletion with all of a key-value
+        "01" + "05" + "00" + "00" + CONTENT, // the header says revision 5, the content 300
+        "01" + "ac02" + "01" + "00" + CONTENT, // a deletion with a whole key-value
         "01" + "ac02" + "00" + "00" + "0a0161", // a put with the key alone
-        "01" + "ac02" + "00" + "00" + "0a0161" + "10ad02" + "18ac02" + "2001", // made later
-        "01" + "ac02" + "00" + "00" + "0a0161" + "18ac02" + "2001", // never made
-        "01" + "ac02" + "00" + "00" + "0a0161" + "1002" + "18ac02", // of no version
+        "01" + "ac02" + "00" + "00" + "0a0161" + "10ad02" + "18ac02" + "2001", // create > mod
+        "01" + "ac02" + "00" + "00" + "0a0161" + "18ac02" + "2001", // no create revision
+        "01" + "ac02" + "00" + "00" + "0a0161" + "1002" + "18ac02", // no version
         "01" + "ac02" + "01" + "00", // no key
     })
     void refusesAKeyValueOfAnotherChange(String row) {

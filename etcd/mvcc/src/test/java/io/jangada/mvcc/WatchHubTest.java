@@ -116,7 +116,10 @@ final class WatchHubTest {
         assertThat(hub.figures()).isEqualTo(new WatchFigures(0, 0, 4, 0));
     }
 
-    /** A transaction may put and delete one key: what was before it is before both, live and from history. */
+    /**
+     * If a transaction puts and deletes a key, both events carry the key-value from before the
+     * transaction, live and from history.
+     */
     @Test
     void whatWasBeforeIsWhatWasBeforeTheRevision() {
         WatchHub hub = WatchHub.attach(store, loop, WatchLimits.DEFAULT);
@@ -135,14 +138,17 @@ final class WatchHubTest {
         Client late = new Client(hub, all, store);
         loop.runAll();
         for (Client client : List.of(live, late)) {
-            // The last one creates the key anew, and a put that does has no previous key-value.
+            // The last put creates the key again, so it has no previous key-value.
             assertThat(client.events).extracting(
                     event -> event.previous().map(before -> before.value().toStringUtf8()))
                     .containsExactly(Optional.of("old"), Optional.of("old"), Optional.empty());
         }
     }
 
-    /** A lease may have more keys than memory: its end is told from history, in which nothing is held. */
+    /**
+     * A lease's key-values may not all fit into memory. So the commit keeps only some of them, and
+     * watchers read the deletions from history.
+     */
     @Test
     void theEndOfALeaseHoldsNoMoreThanItsBound() {
         int keys = 40;
@@ -294,7 +300,7 @@ final class WatchHubTest {
         assertThat(slow.watch.isSynced()).isTrue();
     }
 
-    /** As clients do that read: each takes one batch, and comes back for the next. */
+    /** Like a real client, each watcher takes one batch and comes back for the next. */
     @Test
     void historyIsReadOnceForAllWhoLag() {
         CountingBackend backend = new CountingBackend(new MemoryBackend());
@@ -361,7 +367,8 @@ final class WatchHubTest {
             StoreContract.put(store, "a", "v" + i);
         }
         assertThat(loop.runOne()).isTrue();
-        assertThat(client.offers).isZero(); // Dropped: it reads them from history.
+        // The mailbox overflowed, so the watcher reads the events from history.
+        assertThat(client.offers).isZero();
         assertThat(client.watch.isSynced()).isFalse();
         loop.runAll();
         assertThat(client.steps).hasSize(50);
@@ -529,7 +536,7 @@ final class WatchHubTest {
         return ByteString.copyFromUtf8(key.toString());
     }
 
-    /** A listener to whom nothing is offered. */
+    /** A listener that fails the test if it is called. */
     private static final class Deaf implements WatchListener {
         @Override
         public boolean offer(WatchBatch batch) {
@@ -542,18 +549,18 @@ final class WatchHubTest {
         }
     }
 
-    /** A watcher that may be closed for a while. */
+    /** A watcher that can decline batches for a while. */
     private static final class Client implements WatchListener {
         private final List<Model.Step> steps = new ArrayList<>();
         private final List<Event> events = new ArrayList<>();
         private final long from;
         private final Watch watch;
         private long compactRevision;
-        /** A client goes on behind it if it is cut off. */
+        /** The revision of the last batch. A client that is disconnected resumes after it. */
         private long told;
         private int offers;
         private boolean isOpen = true;
-        /** Offers after which it is closed. */
+        /** The number of offers after which this watcher declines all batches. */
         private int batchesMax = Integer.MAX_VALUE;
 
         Client(WatchHub hub, WatchRequest request, MvccStore store) {
