@@ -32,7 +32,7 @@ import org.rocksdb.RocksIterator;
 /**
  * Opens the database in a directory. If it refuses the database, the files stay unchanged. This
  * needs care, because RocksDB treats every directory without the file CURRENT as new, and deletes
- * its other files. For the thread that opens the database.
+ * its other files. Belongs to the thread that opens the database.
  */
 final class DatabaseDirectory {
     private static final String CURRENT = "CURRENT";
@@ -50,7 +50,7 @@ final class DatabaseDirectory {
     private final Consumer<Backend> look;
 
     /**
-     * For one directory.
+     * Prepares to open the database in {@code directory}.
      *
      * @param look checks a copy of the rows of {@link Table#META}, and throws if the owner of
      *     the database could not read them
@@ -94,7 +94,10 @@ final class DatabaseDirectory {
         return database;
     }
 
-    /** A copy of the rows of {@link Table#META}, which is empty if there is no database. Changes nothing, and throws as {@link #open}. */
+    /**
+     * A copy of the rows of {@link Table#META}, which is empty if there is no database. Changes
+     * nothing, and throws the same exceptions as {@link #open}.
+     */
     Backend meta(DBOptions options, List<ColumnFamilyDescriptor> tables)
             throws IOException, RocksDBException {
         return isNew() ? new MemoryBackend() : readMeta(options, tables);

@@ -33,15 +33,12 @@ final class DiskRoom {
      */
     static final int ATTEMPTS_WITH_ROOM_MAX = 40;
     /**
-     * The same number for an error that RocksDB does not recognize as a full disk. Then it never
-     * recovers.
+     * The limit on attempts after an error that RocksDB does not recognize as a full disk. RocksDB
+     * never recovers from such an error.
      */
     static final int ATTEMPTS_MAX = 10;
 
-    /**
-     * A writer that is stalled for as long as this number of attempts takes counts as waiting for
-     * room.
-     */
+    /** After a stall of this many retry intervals, a writer counts as waiting for room. */
     private static final int STALLED_ATTEMPTS_MAX = 10;
 
     private final RoomListener listener;
@@ -57,7 +54,7 @@ final class DiskRoom {
         /** Whether the file system reports too little free space. */
         boolean isShort();
 
-        /** Whether the disk really accepts this amount of data. Blocks. */
+        /** Writes test data to check that the disk really has the room. Blocks. */
         boolean takes();
     }
 
@@ -72,8 +69,8 @@ final class DiskRoom {
      *
      * @param retryMillis the pause before a writer tries again
      * @param space the space that RocksDB may need to flush everything
-     * @param stallMillis returns how long RocksDB currently stalls a writer of this number of
-     *     bytes, as far as it tells
+     * @param stallMillis estimates how long RocksDB would currently stall a write of the given
+     *     number of bytes
      */
     DiskRoom(RoomListener listener, long retryMillis, Space space,
             LongUnaryOperator stallMillis) {
@@ -126,7 +123,7 @@ final class DiskRoom {
         }
     }
 
-    /** The waiting of one writer. */
+    /** The state of one waiting writer. */
     private final class Wait implements AutoCloseable {
         private boolean isForRoom;
         private long stalledMillis;
@@ -138,7 +135,10 @@ final class DiskRoom {
             }
         }
 
-        /* The stall may end much earlier than announced, or last until there is room. */
+        /*
+         * Waits in short steps, because the stall may end much earlier than estimated, or last
+         * until there is room.
+         */
         void whileStalled(long bytes, RocksDBException stalled) throws RocksDBException {
             long waitedMillis = 0;
             long leftMillis = stallMillis.applyAsLong(bytes);
@@ -201,8 +201,8 @@ final class DiskRoom {
     }
 
     /*
-     * The system's text is at the end of the message (RocksDB: Status::ToString of a message in two
-     * parts).
+     * Whether the error means that there is no room. The operating system's error text is at the
+     * end of the message (RocksDB: Status::ToString of a message in two parts).
      */
     private boolean isNoRoom(RocksDBException failed) {
         if (!RocksFailures.isOfTheDisk(failed)) {

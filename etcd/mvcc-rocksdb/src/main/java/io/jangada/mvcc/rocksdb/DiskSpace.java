@@ -35,7 +35,7 @@ final class DiskSpace implements DiskRoom.Space {
         return file.getTotalSpace() > 0 && file.getUsableSpace() < bytes;
     }
 
-    /* Writes a file of this size and deletes it. */
+    /* Writes a file of the required size, and deletes it again. */
     @Override
     public boolean takes() {
         Path probe = directory.resolve(PROBE);

@@ -30,11 +30,11 @@ import org.rocksdb.util.Environment;
  * start.
  *
  * <p>RocksDB itself would copy tens of megabytes at each start, and leave them in the temporary
- * folder if the process is killed. This class uses its own folder there. Its name has the user and
- * the library's size, and only this user may access it; otherwise it is not used. Each start checks
- * the library's checksum, because after a crash of the machine the file may have the right size and
- * only half of its content. None of this is needed if a folder of {@code java.library.path} has the
- * library, as in the distribution.
+ * folder if the process is killed. This class uses its own folder there. The folder's name contains
+ * the user and the library's size, and only this user may access it; otherwise it is not used. Each
+ * start checks the library's checksum, because after a crash of the machine the file may have the
+ * right size and only half of its content. None of this is needed if a folder of
+ * {@code java.library.path} has the library, as in the distribution.
  */
 final class NativeLibrary {
     private static final Logger LOGGER = System.getLogger(NativeLibrary.class.getName());
@@ -155,8 +155,8 @@ final class NativeLibrary {
     }
 
     /*
-     * Whether the file system has POSIX permissions. On Windows, which has none, each user has an
-     * own temporary folder.
+     * Whether the file system has POSIX permissions. On Windows, which has none, each user has a
+     * separate temporary folder.
      */
     private static boolean hasPermissions(Path folder) {
         return folder.getFileSystem().supportedFileAttributeViews().contains("posix");

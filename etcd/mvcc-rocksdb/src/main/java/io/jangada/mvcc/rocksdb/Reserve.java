@@ -10,15 +10,18 @@ import java.util.stream.IntStream;
 /**
  * Reserves disk space for opening the database. RocksDB writes some small files then, for which a
  * full disk has neither bytes nor inodes. The reserve consists of files next to those of RocksDB,
- * which ignores them. For the thread that opens the database.
+ * which ignores them. Belongs to the thread that opens the database.
  */
 final class Reserve {
     /**
-     * RocksDB creates five files: its log, a write-ahead log, MANIFEST, OPTIONS, and CURRENT under
-     * a temporary name.
+     * The number of reserved files. When it opens, RocksDB creates five files: its log, a
+     * write-ahead log, MANIFEST, OPTIONS, and CURRENT under a temporary name.
      */
     private static final int FILES = 8;
-    /** The MANIFEST takes about 150 bytes for each table file, which has megabytes. */
+    /**
+     * The size of each reserved file. The MANIFEST needs only about 150 bytes for each table file
+     * of several megabytes.
+     */
     private static final long FILE_BYTES = 128 << 10;
 
     private final List<Path> files;
@@ -30,7 +33,7 @@ final class Reserve {
                 .toList();
     }
 
-    /** Whether the disk has the same amount of space in addition to the reserve. */
+    /** Whether the disk has at least as much free space as the reserve takes. */
     boolean isLessThanThereIs() {
         return !space.isShort() && space.takes();
     }

@@ -59,17 +59,20 @@ public final class RocksBackend implements Backend {
      */
     private static final double KEPT_FROM_SCANS = 0.5;
     private static final long MANIFEST_BYTES_MAX = 16L << 20;
-    /** RocksDB gets a larger batch row by row. Its encoding would hold each deleted key four more times in the heap. */
+    /**
+     * The backend passes a batch above this size to RocksDB row by row. Encoding it as a whole
+     * would put four more copies of each deleted key on the heap.
+     */
     private static final long ENCODED_BYTES_MAX = 8L << 20;
     /**
-     * By default, RocksDB would reserve 4 MiB for this file at once, or all remaining space, and
-     * then have none for its next files.
+     * The preallocation step of the MANIFEST. By default, RocksDB would reserve 4 MiB for this file
+     * at once, or all remaining space, and then have none for its next files.
      */
     private static final long MANIFEST_STEP_BYTES = 64 << 10;
     private static final int INFO_LOGS_KEPT = 2;
     /**
-     * Files are synced while they are written. Otherwise, a force of the log would have to wait for
-     * a whole file.
+     * RocksDB syncs a file each time it has written this many bytes. Otherwise, a force of the log
+     * would have to wait for a whole file.
      */
     private static final long SYNC_BYTES = 128 << 10;
     private static final long ROOM_RETRY_MILLIS = 500;
@@ -142,9 +145,9 @@ public final class RocksBackend implements Backend {
     /**
      * Like {@link #open(Path, RocksLimits)}.
      *
-     * @param corrupt receives each failure of a read or write because of damaged files, on the
-     *     thread of that read or write, before the exception is thrown. If RocksDB's own threads
-     *     find damage, the next write reports it
+     * @param corrupt called when a read or write fails because of damaged files, on the same thread
+     *     and before the exception is thrown. If RocksDB's own threads find damage, the next write
+     *     reports it
      */
     public static RocksBackend open(Path directory, RocksLimits limits,
             Consumer<CorruptBackendException> corrupt) {
@@ -210,7 +213,7 @@ public final class RocksBackend implements Backend {
      * Reads the rows of {@link Table#META} into a backend in memory, and changes no file. The result is empty if there is no database in
      * {@code directory}. Nobody may write to the database meanwhile. Blocks.
      *
-     * @throws BackendException as {@link #open(Path, RocksLimits)}
+     * @throws BackendException in the same cases as {@link #open(Path, RocksLimits)}
      */
     public static Backend readMeta(Path directory, RocksLimits limits) {
         NativeLibrary.load();
@@ -290,7 +293,8 @@ public final class RocksBackend implements Backend {
 
     @Override
     public void write(Batch batch) {
-        acquire(); // So a thread that closes the backend need not wait for the writer.
+        // With this reference held, a thread that closes the backend need not wait for the writer.
+        acquire();
         try {
             writeHeld(batch);
         } finally {
@@ -359,8 +363,8 @@ public final class RocksBackend implements Backend {
     }
 
     /*
-     * A flush that must not stall writers first waits for merges, and would never end if a merge
-     * has no room. So this flush may stall them.
+     * This flush is allowed to stall writers. Otherwise RocksDB would first wait for merges, and
+     * would wait forever if a merge had no room.
      */
     @Override
     public void persist() {

@@ -36,7 +36,7 @@ final class RocksCursor implements Cursor {
             Snapshot snapshot, ByteString from, ByteString to) {
         this.backend = backend;
         this.from = from;
-        // Compactions, hashes and watches read the history once. It would only fill the cache.
+        // Compactions, hashes and watches read the history once. Caching it would waste the cache.
         this.readOptions = new ReadOptions().setSnapshot(snapshot)
                 .setFillCache(family.getID() != backend.family(Table.HISTORY).getID());
         if (to.isEmpty()) {

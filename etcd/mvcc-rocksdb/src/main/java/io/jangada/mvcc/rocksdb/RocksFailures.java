@@ -58,8 +58,8 @@ record RocksFailures(Consumer<CorruptBackendException> corrupt) {
     }
 
     /*
-     * Finds the system's text. The JDK adds it in brackets after the file name, which is empty
-     * here.
+     * Finds the operating system's text for a missing file. The JDK adds it in brackets after the
+     * file name, which is empty here.
      */
     private static String notThere() {
         try (FileInputStream file = new FileInputStream("")) {

@@ -16,7 +16,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status.Code;
 
-/** A snapshot of RocksDB. Thread-safe. The database stays open until it is closed. */
+/** A snapshot of RocksDB. Thread-safe. The database stays open until the snapshot is closed. */
 final class RocksSnapshot implements BackendSnapshot {
     private final RocksBackend backend;
     private final RocksDB database;

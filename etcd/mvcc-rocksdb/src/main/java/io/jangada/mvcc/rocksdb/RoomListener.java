@@ -7,8 +7,8 @@ import java.util.Locale;
 @FunctionalInterface
 public interface RoomListener {
     /**
-     * Writers begin or end waiting for room. One of the writers calls this, and waits for it. The
-     * calls alternate, beginning with true.
+     * Called when writers begin or stop waiting for room. The call runs on a writer's thread, and
+     * blocks that writer. The calls alternate, beginning with true.
      *
      * @param full whether writers are waiting
      */
@@ -24,9 +24,10 @@ public interface RoomListener {
     }
 
     /**
-     * The database does not recover, although the disk has room: all writes fail from now on. After
-     * closing, the writes since the last {@code Backend.persist} are lost, and the database can be
-     * opened again. A failing writer calls this before it throws; several calls are possible.
+     * Called if the database does not recover, although the disk has room: all writes fail from now
+     * on. After closing, the writes since the last {@code Backend.persist} are lost, and the
+     * database can be opened again. A failing writer calls this before it throws; several calls are
+     * possible.
      */
     default void stuck() {}
 }

@@ -20,9 +20,9 @@ final class TableOptions {
      */
     static final int FILES_BEFORE_MERGE = 8;
     /**
-     * The greatest size of the second level of HISTORY. During a compaction, each merge of the
-     * first level rewrites all of it. RocksDB also starts that merge when the first level has
-     * deletion marks for half as many bytes (RocksDB: ComputeCompensatedSizes).
+     * The maximum size of the second level of HISTORY. During a compaction, each merge of the first
+     * level rewrites all of it. RocksDB also starts that merge when the first level has deletion
+     * marks for half as many bytes (RocksDB: ComputeCompensatedSizes).
      */
     private static final long HISTORY_LEVEL_BYTES = 64L << 20;
     /**
@@ -96,7 +96,7 @@ final class TableOptions {
                 + "window_size=2048;deletion_trigger=1024;deletion_ratio=0}");
     }
 
-    /* For the options that have no method in the Java API. */
+    /* Creates options from properties, for settings that have no method in the Java API. */
     private static ColumnFamilyOptions with(String name, String value) {
         Properties properties = new Properties();
         properties.setProperty(name, value);

@@ -1,5 +1,5 @@
 /**
- * The MVCC store's backend on disk: RocksDB without its own log, because the member's log is in front.
+ * The MVCC store's backend on disk: RocksDB without its own log, because the member's log has the same data.
  */
 @NullMarked
 package io.jangada.mvcc.rocksdb;

@@ -21,7 +21,9 @@ final class CrashingWriter {
 
     private CrashingWriter() {}
 
-    /** Writes into the directory named first; says on standard output what is persisted. */
+    /**
+     * Writes to the directory in the first argument. Prints the batch number after each persist.
+     */
     public static void main(String[] args) {
         MvccStore store = MvccStore.open(RocksBackend.open(Path.of(args[0]), SMALL));
         Random random = new Random(1);

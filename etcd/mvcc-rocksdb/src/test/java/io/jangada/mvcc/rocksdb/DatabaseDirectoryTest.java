@@ -29,7 +29,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
-/** What becomes of the files where a database is opened, and where that is refused. */
+/** Tests how opening a database, or refusing to open it, affects its files. */
 final class DatabaseDirectoryTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
@@ -63,7 +63,7 @@ final class DatabaseDirectoryTest {
         assertThat(files(directory)).isEqualTo(before);
     }
 
-    /** What its owner reads first: revisions, members. */
+    /** The META rows hold the data that the owner reads first, such as revisions and members. */
     @Test
     void aDatabaseWhoseMetaRowsAreDamagedIsRefusedAndStaysAsItIs() throws IOException {
         Path directory = written(Table.META);
@@ -86,7 +86,7 @@ final class DatabaseDirectoryTest {
         assertThat(files(directory)).isEqualTo(before);
     }
 
-    /** The store in it is of a later format, though each table and file can be read. */
+    /** RocksDB can read every table and file, but the store inside has a later format. */
     @Test
     void aStoreOfALaterFormatIsRefusedAndStaysAsItIs() throws IOException {
         Path directory = folder.resolve("db");
@@ -104,7 +104,7 @@ final class DatabaseDirectoryTest {
         assertThat(files(directory)).isEqualTo(before);
     }
 
-    /** Power may be lost before there is a database: nobody has anything in it then. */
+    /** The power may fail while RocksDB creates the database. It holds no data at that point. */
     @Test
     void oneWhoseMakingWasCutShortIsMadeAnew() throws IOException {
         Path directory = Files.createDirectory(folder.resolve("db"));
@@ -157,7 +157,7 @@ final class DatabaseDirectoryTest {
         }
     }
 
-    /** The names, with times and contents. */
+    /** Returns the modification time and a hash of each file, by name. */
     private static Map<String, Object> files(Path directory) throws IOException {
         Map<String, Object> found = new TreeMap<>();
         try (Stream<Path> all = Files.list(directory)) {

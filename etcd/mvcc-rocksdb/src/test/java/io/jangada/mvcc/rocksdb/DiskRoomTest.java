@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** What RocksDB says to a writer, and what becomes of it. */
+/** Tests how a writer reacts to each status that RocksDB returns. */
 final class DiskRoomTest {
     private static final Status NO_SPACE = new Status(Status.Code.IOError, Status.SubCode.NoSpace,
             "");
@@ -25,11 +25,11 @@ final class DiskRoomTest {
 
     private final List<Boolean> heard = new ArrayList<>();
     private final Queue<Status> answers = new ArrayDeque<>();
-    /** For how many milliseconds writers are stalled, by what RocksDB says one time after the other. */
+    /** The stall times that RocksDB reports on successive calls, in milliseconds. */
     private final Queue<Long> stalls = new ArrayDeque<>();
     private int attempts;
     private boolean isShort;
-    /** What the disk does with each file that is written to see whether it has room. */
+    /** For each probe file in turn, whether the disk refuses it. */
     private final Deque<Boolean> isTakingNothing = new ArrayDeque<>(List.of(false));
     private int stuck;
     private final DiskRoom room = new DiskRoom(new RoomListener() {
@@ -80,7 +80,7 @@ final class DiskRoomTest {
         assertThat(stuck).isZero();
     }
 
-    /** Its memory is full for a moment: no matter of the disk. */
+    /** A short stall means that RocksDB's write buffers are full, not the disk. */
     @Test
     void whoeverIsStalledForAMomentIsNoNews() throws Exception {
         answers.addAll(List.of(STALL, STALL, STALL));
@@ -89,7 +89,10 @@ final class DiskRoomTest {
         assertThat(heard).isEmpty();
     }
 
-    /** A merge has no room, though the disk has: RocksDB puts it off, and says nothing. It need not begin anew. */
+    /**
+     * If the disk has some room, but too little for a merge, RocksDB silently postpones the merge.
+     * The database need not be reopened.
+     */
     @Test
     void whoeverIsStalledForLongWaitsForRoom() throws Exception {
         for (int i = 0; i < 2 * DiskRoom.ATTEMPTS_WITH_ROOM_MAX; i++) {
@@ -117,7 +120,10 @@ final class DiskRoomTest {
         assertThat(attempts).isEqualTo(1);
     }
 
-    /** RocksDB may not go on when there is room again; a start makes the state anew from the log. */
+    /**
+     * RocksDB may fail to resume when there is room again. A restart then rebuilds the state from
+     * the log.
+     */
     @Test
     void withRoomItIsNotAttemptedForEver() {
         for (int i = 0; i <= DiskRoom.ATTEMPTS_WITH_ROOM_MAX; i++) {
@@ -129,7 +135,10 @@ final class DiskRoomTest {
         assertThat(heard).containsExactly(true, false);
     }
 
-    /** File systems without a size, or which copy what they write, do not say that they are full; nor are quotas theirs to tell. */
+    /**
+     * Copy-on-write file systems and those without a size may not report that they are full. No
+     * file system reports quotas.
+     */
     @Test
     void whatTheFileSystemSaysIsFreeIsTriedBeforeItCounts() throws Exception {
         isTakingNothing.addFirst(true);

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A disk that is a file in memory, with a file system on it. It can run out of room without knowing it, or fail. Only where this
- * process may mount file systems.
+ * A disk that is a file in memory, with a file system on it. It can run out of room without knowing
+ * it, or fail. Works only if this process may mount file systems.
  */
 final class LoopDisk implements AutoCloseable {
     private static final int BYTES = 64 << 20;
@@ -28,7 +28,10 @@ final class LoopDisk implements AutoCloseable {
         root = Files.createDirectory(folder.resolve("disk"));
     }
 
-    /** One that says that it has 64 MB, and has the room of {@code memoryBytes}; empty if there may be none. */
+    /**
+     * Creates a disk that reports 64 MB but can hold only {@code memoryBytes}; empty if it cannot
+     * be mounted.
+     */
     static Optional<LoopDisk> in(Path folder, long memoryBytes) throws IOException {
         LoopDisk disk = new LoopDisk(folder);
         if (!run("mount", "-t", "tmpfs", "-o", "size=" + memoryBytes, "jangada-test",
@@ -59,12 +62,15 @@ final class LoopDisk implements AutoCloseable {
         return root;
     }
 
-    /** Another one takes the memory: the disk has no room (ENOSPC), though its file system says so. */
+    /**
+     * Uses up the memory behind the disk. Writes then fail with ENOSPC, although the file system
+     * reports free space.
+     */
     void exhaust() {
         fill(memory);
     }
 
-    /** Leaves no room in the file system of {@code directory}, by a file {@code filler} there. */
+    /** Fills the file system of {@code directory} with a file named {@code filler}. */
     static void fill(Path directory) {
         byte[] piece = new byte[4096];
         try (OutputStream out = Files.newOutputStream(directory.resolve("filler"))) {
@@ -80,7 +86,7 @@ final class LoopDisk implements AutoCloseable {
         Files.delete(memory.resolve("filler"));
     }
 
-    /** What is behind its first part is gone, and can be neither read nor written (EIO). */
+    /** Truncates the disk, so that reads and writes beyond its first part fail with EIO. */
     void breakDown() throws IOException {
         resize(LEFT_BYTES);
         assertThat(run("sh", "-c", "losetup -c \"$(losetup -j '" + image + "' | cut -d: -f1)\""))

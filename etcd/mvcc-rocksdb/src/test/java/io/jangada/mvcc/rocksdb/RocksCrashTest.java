@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a crash, a second opener and a damaged file find. */
+/** Tests the database after a crash, with a second opener, and with a damaged file. */
 final class RocksCrashTest {
     @TempDir
     private Path folder;

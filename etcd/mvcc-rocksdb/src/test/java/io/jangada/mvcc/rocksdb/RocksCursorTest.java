@@ -50,7 +50,7 @@ final class RocksCursorTest {
         }
     }
 
-    /** In the first block of its rows. */
+    /** Flips a bit in the first data block of a table file. */
     private static void damage(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             Path file = files.filter(one -> one.toString().endsWith(".sst")).findFirst()

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One bit of the database's files turns over, or a file is gone, while nobody looks: whoever reads gets what was written,
- * or a {@link CorruptBackendException}, and nothing else. {@code -Djangada.trials=N} runs as many, from
- * {@code -Djangada.seed=N} on.
+ * Flips one bit in the files of a closed database, or deletes a file. Each read must then return
+ * the written data or throw a {@link CorruptBackendException}. {@code -Djangada.trials=N} sets the
+ * number of trials, and {@code -Djangada.seed=N} the first seed.
  */
 final class RocksDamageTest {
     private static final int TRIALS = Integer.getInteger("jangada.trials", 60);
@@ -64,14 +64,17 @@ final class RocksDamageTest {
                 assertThat(heard.isEmpty() ? List.of(found) : heard).as(what).contains(found);
                 told++;
             } catch (BackendException other) {
-                // The bit is one of those that say the version.
+                // The flipped bit was part of the format version.
                 assertThat(other).as(what).hasMessageContaining("Corrupt or unsupported");
             }
         }
         assertThat(told).as("trials that found the damage").isGreaterThan(trials / 4);
     }
 
-    /** Whoever takes it for damage gives up a state that the program which wrote it can read. */
+    /**
+     * If the member took this for damage, it would discard a state that the newer program can still
+     * read.
+     */
     @Test
     void aFileOfALaterVersionIsNotDamaged() throws IOException {
         Path later = folder.resolve("later");
@@ -121,7 +124,9 @@ final class RocksDamageTest {
         return rows;
     }
 
-    /** Of the files that hold the state: what RocksDB only writes for people is not struck. */
+    /**
+     * Damages one of the files that hold the state. RocksDB's informational files are left alone.
+     */
     private static String strike(Path directory, SplittableRandom random) throws IOException {
         List<Path> files = files(directory, ".*(\\.sst|CURRENT|MANIFEST-\\d+)");
         Path file = files.get(random.nextInt(files.size()));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left of keys that were deleted: nothing, soon after a compaction, so that readers do not walk over it. */
+/** Deleted keys leave no rows or marks soon after a compaction, so readers need not skip them. */
 class RocksDeletionsTest {
     private static final int KEYS = 3_000;
     private static final int KEY_BYTES = 1_000;

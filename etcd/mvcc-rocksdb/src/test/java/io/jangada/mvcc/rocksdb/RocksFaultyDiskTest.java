@@ -37,7 +37,10 @@ final class RocksFaultyDiskTest {
     private final BlockingQueue<Boolean> heard = new LinkedBlockingQueue<>();
     private final List<CorruptBackendException> damage = new ArrayList<>();
 
-    /** The file system has room, and the disk under it has none: as where others share it, or what is written is copied. */
+    /**
+     * The file system reports free space, but the device is full. This happens with shared or
+     * copy-on-write storage.
+     */
     @Test
     @Tag("thorough")
     void aDiskThatOnlySaysThatItHasRoomIsFull() throws Exception {
@@ -67,7 +70,7 @@ final class RocksFaultyDiskTest {
         assertThat(damage).isEmpty();
     }
 
-    /** What RocksDB reserves for one file at once must not be missing for the next. */
+    /** The space that RocksDB preallocates for one file must leave room for the next file. */
     @Test
     void aFullDiskHasRoomToOpenTheDatabaseEachTime() throws Exception {
         try (LoopDisk disk = disk(80 << 20)) {
@@ -100,7 +103,10 @@ final class RocksFaultyDiskTest {
         }
     }
 
-    /** The database is open, but not all its files are: whoever needs one that is gone is told, and nobody gets less than there was. */
+    /**
+     * RocksDB opens table files on demand. A read that needs a missing file must fail, not return
+     * less data.
+     */
     @Test
     void aTableThatVanishesIsDamage() throws IOException {
         try (RocksBackend backend = open(folder)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file system in memory that is full; only where this process may mount one. */
+/** Tests on a full file system in memory. They run only if this process may mount one. */
 final class RocksFullDiskTest {
     private static final int VALUE_BYTES = 64 << 10;
     private static final RocksLimits SMALL = new RocksLimits(1 << 20, 1 << 20, 64, 2, 1 << 20);
@@ -78,7 +78,10 @@ final class RocksFullDiskTest {
         }
     }
 
-    /** RocksDB begins anew by itself, unless it is kept from that by more flushes: then this one fails though there is room. */
+    /**
+     * RocksDB resumes by itself unless further flushes prevent that. This flush would then fail
+     * although there is room.
+     */
     @Tag("thorough")
     @Test
     void aFlushThatFoundNoRoomEndsOnceThereIsSome() throws Exception {
@@ -106,7 +109,7 @@ final class RocksFullDiskTest {
                 .cause().isInstanceOf(BackendException.class);
     }
 
-    /** It was opened before, and has kept what that takes. */
+    /** The first opening has reserved the space that later openings need. */
     @Tag("thorough")
     @Test
     void aFullDiskHasRoomToOpenTheDatabaseEachTime() throws Exception {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens at the bounds of {@link RocksLimits}. */
+/** Tests the backend at the bounds of {@link RocksLimits}. */
 final class RocksLimitsTest {
     private static final int VALUE_BYTES = 256 << 10;
     private static final int KEYS = 500_000;
@@ -71,7 +71,7 @@ final class RocksLimitsTest {
         }
     }
 
-    /** Who reads everything once must not be felt by all others. */
+    /** One client's full scan must not slow down all other reads. */
     @Tag("thorough")
     @Test
     @EnabledOnOs(OS.LINUX)
@@ -113,7 +113,7 @@ final class RocksLimitsTest {
         return ByteString.copyFromUtf8("key" + number);
     }
 
-    /** By this process, from anywhere. */
+    /** The bytes that this process has read from any source. */
     private static long bytesRead() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/io")).stream()
                 .filter(line -> line.startsWith("rchar: ")).findFirst()
