@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Receives the content of a file in its order. If it throws, the reading stops, and the caller gets
+ * Receives the content of a file in key order. If it throws, the reading stops, and the caller gets
  * the exception.
  */
 public interface BoltVisitor {

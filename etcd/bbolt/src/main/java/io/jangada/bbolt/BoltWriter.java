@@ -18,7 +18,7 @@ public final class BoltWriter {
     private static final long FREELIST_PAGE = 2;
     private static final int METAS = 2;
     /**
-     * The greatest size of a value, in bytes. This is the smallest limit of any reader of such
+     * The maximum size of a value, in bytes. This is the smallest limit of any reader of such
      * files.
      */
     public static final int VALUE_BYTES_MAX = 1 << 29;

@@ -34,7 +34,7 @@ final class Format {
     /** The first page that is not a meta page. */
     static final long FIRST_PAGE = 2;
     static final int KEY_BYTES_MAX = 32_768;
-    /** The greatest size of a page with its overflow pages. bbolt's own limit is 2 GiB. */
+    /** The maximum size of a page with its overflow pages. bbolt's own limit is 2 GiB. */
     static final int RUN_BYTES_MAX = 1 << 30;
 
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param pageBytes the size of a page
  * @param root the root page of the root bucket
  * @param pages the number of pages, including free ones
- * @param transaction the transaction that wrote this page; of both meta pages, the later one
- *     counts
+ * @param transaction the transaction that wrote this page; the meta page with the later transaction
+ *     is the current one
  */
 record Meta(int pageBytes, long root, long pages, long transaction) {
 

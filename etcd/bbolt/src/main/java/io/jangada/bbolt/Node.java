@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * A branch or leaf page. It checks each length and position of an element before use. Belongs to
  * the reader.
  *
- * @param id the page's number, for messages; for an inlined bucket, that of the surrounding
+ * @param id the page's number, for messages; for an inlined bucket, the number of the surrounding
  *     leaf
  * @param bytes the page from its header to its end, including overflow; little-endian
  */

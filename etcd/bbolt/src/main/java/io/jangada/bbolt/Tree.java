@@ -19,8 +19,8 @@ import java.util.List;
 final class Tree {
     private static final int CHILDREN_WRITTEN_MIN = 3;
     /**
-     * A leaf grows by further pages until it has this many used bytes for each free one. If it
-     * ended with its first page, rows of 2 KiB would leave half of the file empty.
+     * A leaf takes overflow pages until it has this many used bytes for each free byte. If every
+     * leaf had only one page, rows of 2 KiB would leave half of the file empty.
      */
     private static final int USED_PER_FREE_BYTE = 16;
 

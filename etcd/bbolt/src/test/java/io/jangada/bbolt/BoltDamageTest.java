@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A damaged file, or one that was made to do harm, is refused with the page; nothing else happens. */
+/**
+ * The reader refuses a damaged or malicious file with an error that names the page, and does no
+ * other harm.
+ */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class BoltDamageTest {

@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Files for tests, and what is in them: rows by bucket, with bytes as ISO-8859-1. */
+/** Writes and reads test files. Their contents are rows by bucket, with bytes as ISO-8859-1. */
 final class BoltFile {
     private BoltFile() {}
 

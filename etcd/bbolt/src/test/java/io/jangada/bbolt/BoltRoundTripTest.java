@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written is what is read. */
+/** The reader returns exactly the rows that the writer wrote. */
 @SuppressWarnings("NullAway.Init") // JUnit sets the folder.
 class BoltRoundTripTest {
     @TempDir
@@ -55,7 +55,10 @@ class BoltRoundTripTest {
         check(buckets);
     }
 
-    /** A backup must fit into the quota that its rows fit into. Each case has the lengths of values that take turns. */
+    /**
+     * A backup must fit into the quota that its rows fit into. Each case lists value lengths that
+     * the rows use in turn.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"1", "300", "1400", "2100", "4100", "9000", "100 4000", "10 4100"})
     void theFileIsLittleLargerThanItsRows(String lengths) throws IOException {
@@ -91,7 +94,10 @@ class BoltRoundTripTest {
         }
     }
 
-    /** bbolt merges a small page with its neighbour under the same branch, and takes it that there is one. */
+    /**
+     * bbolt merges a small page with its neighbour under the same branch, and assumes that there is
+     * one.
+     */
     private static void assertBranchesHaveChildren(FileChannel file) throws IOException {
         ByteBuffer header = Format.allocate(Format.PAGE_HEADER_BYTES);
         for (long page = 2; page < file.size() / 4096; page += 1 + header.getInt(12)) {
