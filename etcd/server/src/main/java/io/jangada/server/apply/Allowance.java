@@ -6,9 +6,9 @@ import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 
 /**
- * The memory that one request may use for the key-values that it reads, returns or deletes. The sum is an estimate from the lengths of keys
- * and values alone. So the same request on the same state uses the same amount on every member, whatever the size of its heap. For one
- * thread.
+ * The memory that one request may use for the key-values that it reads, returns or deletes. The sum
+ * is an estimate from the lengths of keys and values alone. So the same request on the same state
+ * uses the same amount on every member, whatever the size of its heap. Belongs to one thread.
  */
 public final class Allowance {
     /**
@@ -27,7 +27,10 @@ public final class Allowance {
 
     private final EtcdError refusal;
     private long leftBytes;
-    /** What is left for key-values that stay in memory until the request ends. Compared ones do not. */
+    /**
+     * The bytes left for key-values that stay in memory until the request ends. Key-values that are
+     * only compared do not stay.
+     */
     private long leftHeldBytes;
     private long takenBytes;
 
@@ -89,7 +92,7 @@ public final class Allowance {
     }
 
     /**
-     * Uses a single copy of a key-value that is only compared.
+     * Charges the allowance for one copy of a key-value that is only compared.
      *
      * @throws RequestRejected if less is left
      */
@@ -107,7 +110,7 @@ public final class Allowance {
         return takenBytes;
     }
 
-    /** Uses what {@code keyValue} needs in an answer. */
+    /** Charges the allowance for returning {@code keyValue} in an answer. */
     void take(KeyValue keyValue) {
         take(bytes(1, keyValue.encodedBytes()));
     }

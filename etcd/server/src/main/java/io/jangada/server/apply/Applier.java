@@ -84,7 +84,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     private final ApplyObserver observer;
     private final AuthStore auth;
     private final int versionMax;
-    /** Only an entry changes them: it raises the version, or changes the members. */
+    /** The current rules. An entry changes them by raising the version or changing the members. */
     private ApplyRules rules = new ApplyRules(AppliedRecord.DEFAULT_VERSION,
             Allowance.ENTRY_BYTES_MAX);
     private AppliedState applied = AppliedState.NONE;
@@ -142,8 +142,8 @@ public final class Applier implements StateMachine<ApplyResult> {
     }
 
     /**
-     * The version of the state in {@code view}; 1 while the log has not said it. Members do not yet propose commands that need a later
-     * version.
+     * The version of the state in {@code view}; 1 until the log has set it. Members do not yet
+     * propose commands that need a later version.
      */
     public static int version(ReadView view) {
         return Math.max(1, AppliedRecord.version(view));
@@ -272,7 +272,7 @@ public final class Applier implements StateMachine<ApplyResult> {
         } catch (MvccException refused) {
             return new ApplyResult.Rejected(error(refused));
         } catch (InvalidProtocolBufferException malformed) {
-            rules.requireKnown(entry); // It may be too deep for version 1 only.
+            rules.requireKnown(entry); // It may exceed only version 1's nesting limit.
             allowance = Allowance.unlimited();
             return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
         }

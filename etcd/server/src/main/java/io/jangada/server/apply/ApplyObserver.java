@@ -31,7 +31,7 @@ public interface ApplyObserver {
      * An entry asks all members for hashes of their data. During this call, the store has exactly the state after that entry: a member that
      * hashes the state must open its view now.
      *
-     * @param index of the entry; it is also the ID of the check
+     * @param index the index of the entry; it is also the ID of the check
      */
     default void checkAsked(long index, CorruptCheck check) {}
 

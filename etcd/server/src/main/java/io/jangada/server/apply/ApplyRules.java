@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What the versions of the state do differently when they apply an entry (ADR 11). Immutable.
+ * The rules for applying an entry that differ between versions of the state (ADR 11). Immutable.
  *
  * <pre>
  * version  an entry                                        a revocation deletes
@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * <p>While the version is unknown, it is 1 or 2. The rules are then those of version 2, but wherever version 1 would do something else,
  * the member stops instead: see {@link #requireKnown}.
  *
- * @param version of the state, or {@link AppliedRecord#UNKNOWN_VERSION}
+ * @param version the version of the state, or {@link AppliedRecord#UNKNOWN_VERSION}
  * @param smallestBytes the {@link EntryMemory} of the smallest member
  */
 record ApplyRules(int version, long smallestBytes) {
@@ -67,7 +67,10 @@ record ApplyRules(int version, long smallestBytes) {
                         EtcdError.REQUEST_TOO_LARGE);
     }
 
-    /** Accepts the keys that the revocation {@code request} deletes, one after the other; always the first one. */
+    /**
+     * Returns a predicate that decides, key by key, how far the revocation {@code request} may go.
+     * It always accepts the first key.
+     */
     Predicate<ByteString> revokedKeys(InternalRaftRequest request) {
         return isUnlimited(request)
                 ? key -> true

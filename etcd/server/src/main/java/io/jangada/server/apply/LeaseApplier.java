@@ -16,7 +16,7 @@ import io.jangada.server.error.EtcdError;
 /**
  * Applies one grant, revocation or set of checkpoints in an open transaction of the store. Apply loop.
  *
- * @param entry that has the request
+ * @param entry the entry that contains the request
  */
 record LeaseApplier(WriteTxn txn, ApplyRules rules, EntryId entry) {
 

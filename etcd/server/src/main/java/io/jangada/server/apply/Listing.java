@@ -14,13 +14,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The keys of an answer whose key-values are too large to hold in memory, although the request sorts or filters them. Whoever sends the
- * answer reads the values again, key by key. Immutable.
+ * The keys of a sorted or filtered answer whose key-values are too large to hold in memory. The
+ * sender of the answer reads the values again, key by key. Immutable.
  *
  * @param keys in the order of the request
  * @param bytes the total length of the encoded key-values, each with its length before it as a varint
  * @param hasMore whether the limit left keys out
- * @param count of all keys in the range
+ * @param count the number of keys in the whole range
  */
 public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long count) {
 
@@ -44,7 +44,7 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
     /**
      * Reads the whole range, page by page.
      *
-     * @param allowance for the keys
+     * @param allowance limits the memory for the keys
      * @throws RequestRejected if the keys exceed the allowance, or the revision is compacted or in the future
      */
     public static Listing of(ReadView view, RangeRequest request, Allowance allowance) {

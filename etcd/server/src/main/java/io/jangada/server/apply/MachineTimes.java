@@ -20,7 +20,7 @@ public interface MachineTimes<R> {
      */
     void applied(List<Command> batch, List<R> results, long nanos);
 
-    /** A snapshot begins to replace the state, or has replaced it. */
+    /** Called before and after a snapshot replaces the state. */
     void restoring(boolean begins);
 
     /** Whether the member has not become ready yet. It loads classes and catches up then, so a slow batch is no reason for a warning. */

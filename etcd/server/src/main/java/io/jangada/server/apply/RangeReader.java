@@ -103,7 +103,7 @@ public final class RangeReader {
      * The answer to {@code request}, without a header. The range may be larger than the memory: the method holds only the key-values of the
      * answer and one page.
      *
-     * @param allowance for the key-values of the answer
+     * @param allowance limits the memory for the key-values of the answer
      * @throws RequestRejected if they exceed the allowance, or the revision is compacted or in the future
      */
     public static RangeResponse.Builder read(Source source, RangeRequest request,
@@ -225,7 +225,7 @@ public final class RangeReader {
     /**
      * The first key-values for a request {@linkplain #isInOrder in order}: see {@link ReadView#page}.
      *
-     * @param limit of keys, instead of the request's; 0 for none
+     * @param limit the maximum number of keys, which overrides the request's limit; 0 for no limit
      * @throws RequestRejected if the revision is compacted or in the future
      */
     public static RangePage page(ReadView view, RangeRequest request, long limit, long bytesMax) {
@@ -266,7 +266,7 @@ public final class RangeReader {
     /**
      * The answer with the key-values of {@code page}, without a header.
      *
-     * @param count of all keys in the range
+     * @param count the number of keys in the whole range
      */
     public static RangeResponse.Builder response(RangePage page, long count) {
         RangeResponse.Builder response = RangeResponse.newBuilder().setCount(count)

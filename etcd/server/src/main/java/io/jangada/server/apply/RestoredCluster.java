@@ -18,15 +18,16 @@ public final class RestoredCluster {
     /**
      * Writes {@code members} and the applied index.
      *
-     * @param at the same on all members
-     * @param members the same on all members
+     * @param at the applied state, which must be the same on all members
+     * @param members the list of members, which must be the same on all of them
      */
     public static void write(HistoryImport into, AppliedState at, List<Member> members) {
         write(into, at, members, AppliedRecord.DEFAULT_VERSION);
     }
 
     /**
-     * The same for a cluster that continues under its old ID, with etcd's log. The state has a version that knows etcd's entries.
+     * Writes the members and the applied index of a cluster that continues under its old ID, with
+     * etcd's log. The state has a version that knows etcd's entries.
      *
      * @param removed IDs of members that were removed from it
      */

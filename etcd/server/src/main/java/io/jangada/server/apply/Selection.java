@@ -15,8 +15,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-values that answer a range request: those that pass its filters, sorted, and cut to its limit. It sorts equal ones by key. Holds
- * no other key-values. For one thread.
+ * The key-values that answer a range request: those that pass its filters, sorted, and cut to its
+ * limit. It sorts equal ones by key. Holds no other key-values. Belongs to one thread.
  */
 final class Selection {
     private static final Comparator<KeyValue> BY_KEY = Comparator.comparing(KeyValue::key,
@@ -25,7 +25,10 @@ final class Selection {
     private final RangeRequest request;
     /** Null if the key-values already come in the right order. */
     private final @Nullable Comparator<KeyValue> order;
-    /** With an order and a limit, a priority queue: its head is the key-value that gives way first. */
+    /**
+     * The selected key-values. If the request has an order and a limit, this is a priority queue
+     * whose head is dropped first.
+     */
     private final Collection<KeyValue> kept;
     private long bytes;
     private boolean hasMore;

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Measures how long a state machine takes, and logs batches that are too slow. The machine itself must not depend on time. Threads: as the
- * machine's.
+ * Measures how long a state machine takes, and logs batches that are too slow. The machine itself
+ * must not depend on time. The wrapped machine's threading rules apply.
  *
  * @param machine applies the commands
  * @param clock for the measurements

@@ -29,7 +29,7 @@ import java.util.Optional;
 final class TxnApplier {
     private final WriteTxn txn;
     private final TxnReader reader;
-    /** For the key-values that the request returns, deletes or writes again. */
+    /** Limits the memory for the key-values that the request returns, deletes or writes again. */
     private final Allowance allowance;
 
     TxnApplier(WriteTxn txn, long compactRevision, Allowance allowance) {

@@ -16,13 +16,13 @@ import io.jangada.server.error.EtcdError;
 import java.util.List;
 
 /**
- * Evaluates what transactions read: compares and ranges. So it evaluates read-only transactions completely (etcd: package txn). Threads: as
- * the source's.
+ * Evaluates the compares and ranges of transactions, and whole read-only transactions (etcd:
+ * package txn). Use it only on a thread that may use its source.
  *
- * @param source what is read
+ * @param source the state to read
  * @param revision the latest revision that a range may ask for
  * @param compactRevision the earliest one; -1 for no limit
- * @param allowance for the key-values of the answer
+ * @param allowance limits the memory for the key-values of the answer
  */
 public record TxnReader(RangeReader.Source source, long revision, long compactRevision,
         Allowance allowance) {

@@ -7,9 +7,10 @@ import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 
 /**
- * Removes from a request what only its answer needs: previous key-values, and the results of ranges. No client waits for an entry from
- * etcd's log, and etcd has no limit for the size of an answer. The request changes the state as before, but it needs fewer permissions: so
- * check those first. Pure.
+ * Removes the parts of a request that only its answer needs: previous key-values, and the results
+ * of ranges. No client waits for an entry from etcd's log, and etcd has no limit for the size of an
+ * answer. The request changes the state as before, but it needs fewer permissions: so check those
+ * first. Pure.
  */
 final class Unanswered {
     private Unanswered() {}

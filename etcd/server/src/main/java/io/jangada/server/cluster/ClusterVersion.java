@@ -35,7 +35,9 @@ public final class ClusterVersion {
     /** The earliest time for the next attempt to take over the leadership. */
     private long takesOverNanos;
 
-    /** The same for a member that never takes over the leadership from an older member. */
+    /**
+     * Manages the version on a member that never takes over the leadership from an older member.
+     */
     public ClusterVersion(LocalMember member, IntSupplier lowest) {
         this(member, lowest, ignored -> 0);
     }

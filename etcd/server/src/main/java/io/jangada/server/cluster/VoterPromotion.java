@@ -61,7 +61,10 @@ public final class VoterPromotion {
         }
     }
 
-    /* Promotes a learner only when it is near: a promotion that waits would delay other changes. */
+    /*
+     * Promotes a learner only when it has nearly caught up: a promotion that waits would delay
+     * other changes.
+     */
     private void promote(List<Long> joining, Status core, Throwable failure) {
         isOpen = false;
         if (failure != null) {

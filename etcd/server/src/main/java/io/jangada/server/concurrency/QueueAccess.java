@@ -12,11 +12,11 @@ import io.jangada.server.member.LocalMember;
 /**
  * The parts of a member that the Lock and Election services need. Immutable.
  *
- * @param member that is served
+ * @param member the member that serves the calls
  * @param hub for watches
  * @param watchLoop the hub's loop
  * @param kv writes and deletes the keys in queues
- * @param leases own these keys
+ * @param leases grants the leases that own these keys
  * @param access checks the permissions of waiting clients again
  */
 public record QueueAccess(LocalMember member, WatchHub hub, EventLoop watchLoop, KvService kv,

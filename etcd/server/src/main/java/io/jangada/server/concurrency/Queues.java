@@ -25,10 +25,10 @@ final class Queues {
     /**
      * A place in a queue.
      *
-     * @param key of the place
-     * @param revision at which the key was created
-     * @param lease the key is deleted with it
-     * @param answer to the transaction that created the key, or found it
+     * @param key the key that represents the place
+     * @param revision the revision that created the key
+     * @param lease the key's lease; when it ends, the key is deleted
+     * @param answer the response of the transaction that created or found the key
      */
     record Place(ByteString key, long revision, long lease, TxnResponse answer) {}
 

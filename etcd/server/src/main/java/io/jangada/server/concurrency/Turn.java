@@ -19,8 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until all earlier places in a queue are gone. It watches only the last one before its own, so each deletion wakes only one client.
- * It reads this member's store, which is sufficient: the store has the own place, and so all earlier ones. Belongs to the watch loop.
+ * Waits until all earlier places in a queue are gone. It watches only the last one before its own,
+ * so each deletion wakes only one client. It reads this member's store, which is sufficient: the
+ * store has this client's place, and so all earlier ones. Belongs to the watch loop.
  */
 final class Turn {
     private final MvccStore store;

@@ -109,7 +109,10 @@ final class Waiting<R> {
         }
     }
 
-    /* Proposed by the member itself: the client may have lost the permission to delete its key, but other clients wait behind it. */
+    /*
+     * Deletes the client's key in the member's own name. The client may have lost the permission to
+     * delete its key, but other clients wait behind it.
+     */
     private void leave(Place taken) {
         place = null;
         queues.member().propose(Caller.MEMBER, InternalRaftRequest.newBuilder()

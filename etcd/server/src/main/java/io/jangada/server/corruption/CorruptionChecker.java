@@ -164,7 +164,10 @@ public final class CorruptionChecker {
         }
     }
 
-    /* An operator sees by this line that the checks run. A difference has a line of its own. */
+    /*
+     * Logs a line once all voters have reported, so that an operator can see that the checks run. A
+     * difference is logged separately.
+     */
     private static boolean logIfFinished(LocalMember member, CorruptCheck.Subject subject,
             long check) {
         List<Long> reporters;

@@ -37,7 +37,10 @@ final class InitialCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitialCheck.class);
     /** The time for answers: hashing a large state takes a while. */
     private static final Duration ANSWERS_WAIT = Duration.ofSeconds(30);
-    /** The time between two questions: a member that has just started, or has lost its leader, may have missed the first one. */
+    /**
+     * The time between two requests for hashes: a member that has just started, or has lost its
+     * leader, may have missed the first one.
+     */
     private static final Duration AGAIN = ANSWERS_WAIT.dividedBy(3);
 
     private final LocalMember member;
@@ -58,7 +61,10 @@ final class InitialCheck {
     /** Starts the check; any thread. */
     void start() {
         LOGGER.info("starting initial corruption check");
-        /* If the member asked before it has caught up, its question could come back inside a snapshot, and get no answer. */
+        /*
+         * If the member asked before it had caught up, its request could come back inside a
+         * snapshot, and get no answer.
+         */
         member.readIndex(() -> member.loop().execute(this::ask),
                 refusal -> member.loop().execute(this::notAsked));
     }

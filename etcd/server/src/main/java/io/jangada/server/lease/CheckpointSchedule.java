@@ -20,7 +20,10 @@ final class CheckpointSchedule {
     private final LeaseClock clock;
     private final Clock time;
     private final long intervalNanos;
-    /** By lease, the time of its next checkpoint. All have the same interval, so the earliest is first. */
+    /**
+     * For each lease, the time of its next checkpoint. All have the same interval, so the earliest
+     * is first.
+     */
     private final SequencedMap<Long, Long> dueNanos = new LinkedHashMap<>();
 
     /** A schedule for the deadlines of {@code clock}. With an {@code interval} of 0, no checkpoint is ever due. */

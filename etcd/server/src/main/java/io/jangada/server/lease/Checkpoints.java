@@ -21,9 +21,10 @@ import java.util.Set;
  * Stores the remaining times of leases through the log, and removes them before renewals (ADR 22). Serves one term of a leader. Server
  * loop.
  *
- * <p>The next leader trusts a checkpoint. So no client may learn of a renewal while an older checkpoint is stored, or may still be
- * committed. A lease therefore counts as having one from the proposal on, whatever its outcome, until a later removal is applied. Only one
- * entry is under way at a time, and the log has a leader's own entries in the order of their proposals.
+ * <p>The next leader trusts a checkpoint. So no client may learn of a renewal while an older
+ * checkpoint is stored, or may still be committed. A lease therefore counts as having a checkpoint
+ * from the proposal on, whatever its outcome, until a later removal is applied. Only one entry is
+ * under way at a time, and the log has a leader's own entries in the order of their proposals.
  */
 final class Checkpoints {
     /** The number of leases in one entry; each takes at most 19 bytes. */
@@ -36,7 +37,10 @@ final class Checkpoints {
     private final long term;
     private final CheckpointSchedule schedule;
     private final Set<Long> mayBeStored;
-    /** By lease, the longest waiting first. */
+    /**
+     * The renewals that wait for a removal, by lease. The lease that has waited longest comes
+     * first.
+     */
     private final Map<Long, List<Renewal>> waiting = new LinkedHashMap<>();
     private int waitingCount;
     /** The schedule knows all grants and revocations up to this index; 0 between two rounds of checkpoints. */
@@ -45,7 +49,10 @@ final class Checkpoints {
 
     private record Renewal(Runnable removed, Runnable failed) {}
 
-    /** Begins with the leases that have a checkpoint after all entries of earlier terms: {@code stored}. */
+    /**
+     * Starts a term. {@code stored} has the leases that have a checkpoint once all entries of
+     * earlier terms are applied.
+     */
     Checkpoints(LocalMember member, EventLoop loop, long term, CheckpointSchedule schedule,
             Set<Long> stored) {
         this.member = member;
@@ -55,7 +62,10 @@ final class Checkpoints {
         this.mayBeStored = new HashSet<>(stored);
     }
 
-    /** Stores the checkpoints that are due. They spare leases that were granted after the index {@code applied}. */
+    /**
+     * Stores the checkpoints that are due. They do not affect leases that were granted after the
+     * index {@code applied}.
+     */
     void storeDue(long applied) {
         knownIndex = applied;
         proposeNext();
@@ -99,7 +109,8 @@ final class Checkpoints {
         } else if (knownIndex != 0) {
             List<LeaseCheckpoint> due = schedule.due(LEASES_PER_ENTRY);
             if (due.isEmpty()) {
-                knownIndex = 0; // Leases that fall due later may be younger than this index.
+                // Leases that fall due later may have been granted after this index.
+                knownIndex = 0;
             } else {
                 due.forEach(one -> mayBeStored.add(one.getID()));
                 propose(due, knownIndex, () -> due.forEach(one -> schedule.restart(one.getID())));

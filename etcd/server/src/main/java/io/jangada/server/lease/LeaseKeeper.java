@@ -96,7 +96,8 @@ public final class LeaseKeeper {
         postponeAfterStall();
         followRole();
         long applied = status.applied();
-        loop.execute(() -> { // Behind the grants and revocations up to that index.
+        // This task runs after the queued grants and revocations up to that index.
+        loop.execute(() -> {
             maybeLoadCheckpoints(of, applied);
             revokeExpired(of, applied);
             storeCheckpoints(of, applied);
@@ -105,8 +106,11 @@ public final class LeaseKeeper {
         loop.schedule(() -> check(of), CHECK_NANOS);
     }
 
-    /* Before such an entry is applied, a client or an earlier attempt may end the lease, and a client may grant its ID again. So the entry
-     * names the last index whose leases the clock knows. */
+    /*
+     * Proposes to revoke the expired leases. Before a revocation is applied, a client or an earlier
+     * attempt may end the lease, and a client may grant its ID again. So the entry names the last
+     * index whose leases the clock knows.
+     */
     private void revokeExpired(LocalMember of, long applied) {
         for (long id : clock.expired(time.nanos(), REVOKES_PER_CHECK)) {
             InternalRaftRequest revocation = InternalRaftRequest.newBuilder()
@@ -201,7 +205,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** This member has become the leader, or is no longer. */
+    /** Called when this member gains or loses the leadership. */
     public void leadershipChanged() {
         loop.execute(this::followRole);
     }
@@ -286,7 +290,8 @@ public final class LeaseKeeper {
                 notLeading.run();
             } else {
                 long applied = of.status().applied();
-                loop.execute(() -> { // Behind the grants and revocations up to that index.
+                // This task runs after the queued grants and revocations up to that index.
+                loop.execute(() -> {
                     maybeLoadCheckpoints(of, applied);
                     Optional.ofNullable(checkpoints).ifPresentOrElse(task, notLeading);
                 });

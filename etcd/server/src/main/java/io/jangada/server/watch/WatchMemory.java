@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory for events that clients have not received yet. When it is used up, no stream gets more events: the watchers wait, and later
- * continue from the history. If this lasts, the streams of clients that have read nothing for one to two seconds are ended, until half of
- * the memory is free. The one that has waited longest comes first. So slow clients do not block the others for ever. The watch loop owns
- * it.
+ * The memory for events that clients have not received yet. When it is used up, no stream gets more
+ * events: the watchers wait, and later continue from the history. If the shortage lasts, this class
+ * ends streams whose clients have read nothing for one to two seconds, until half of the memory is
+ * free. It starts with the stream that has waited longest. So slow clients do not block the others
+ * for ever. The watch loop owns it.
  */
 final class WatchMemory {
     private static final Logger LOGGER = LoggerFactory.getLogger(WatchMemory.class);

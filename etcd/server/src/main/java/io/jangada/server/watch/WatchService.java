@@ -14,7 +14,7 @@ import io.jangada.server.member.LocalMember;
 
 /** The Watch service. Each call is one stream with any number of watchers, which run on the watch loop. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
-    /** Events may use this part of the memory for answers, in addition to it. */
+    /** Events get a budget of their own: the memory limit for answers, divided by this number. */
     private static final int MEMORY_PART = 2;
 
     private final LocalMember member;
@@ -45,7 +45,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         notifyLater();
     }
 
-    /* One timer for all streams: a timer for each would keep its stream in memory long after the end. */
+    /*
+     * Uses one timer for all streams. A timer per stream would keep the stream in memory long after
+     * it has ended.
+     */
     private void notifyLater() {
         loop.schedule(() -> {
             streams.all().forEach(WatchStream::notifyProgress);

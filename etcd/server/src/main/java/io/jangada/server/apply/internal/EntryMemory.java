@@ -13,8 +13,9 @@ public final class EntryMemory {
     /** The limit for a member with any heap. To change it, raise the version of the state. */
     public static final long BYTES_MAX = 256L << 20;
     /**
-     * For a member that has published none: it runs an older version, or has never served. A heap of 128 MiB has that much. To
-     * change it, raise the version of the state.
+     * The limit assumed for a member that has published none, because it runs an older version, or
+     * has never served. A heap of 128 MiB has that much. To change it, raise the version of the
+     * state.
      */
     public static final long UNPUBLISHED_BYTES = 32L << 20;
 

@@ -3,7 +3,10 @@ package io.jangada.server.apply.internal;
 
 import io.jangada.raft.model.EntryId;
 
-/** Versions 1 and 2 apply an entry differently, and the log has not said which of them the cluster used. The state lacks that entry. */
+/**
+ * Thrown if versions 1 and 2 apply an entry differently, and the log has not said which of them the
+ * cluster used. The entry is not applied.
+ */
 public final class UnknownVersionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

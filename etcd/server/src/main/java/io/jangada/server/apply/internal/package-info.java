@@ -1,4 +1,4 @@
-/** What the state machine shares with other packages of the server. Not an API. */
+/** The classes that the state machine shares with other packages of the server. Not an API. */
 @NullMarked
 package io.jangada.server.apply.internal;
 
