@@ -1,4 +1,4 @@
-/** What a check of a history answers. Immutable values. */
+/** The results of checking a history. Immutable values. */
 @NullMarked
 package io.jangada.checker;
 

@@ -14,7 +14,7 @@ import java.util.List;
  * Carries out one request on a key space at one revision, as etcd would. Belongs to one thread.
  *
  * <p>Some results depend on more than the keys: leases, compactions, and reads of older revisions
- * inside transactions. For these it takes over what the client's response says.
+ * inside transactions. This class copies those results from the response that the client received.
  */
 public final class Execution {
     private final KeySpace keys;

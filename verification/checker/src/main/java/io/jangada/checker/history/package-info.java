@@ -1,5 +1,5 @@
 /**
- * A history: what clients asked of a store, what they were told, and when. Immutable values, and the
+ * A history: the requests of clients, the responses of the store, and their times. Immutable values, and the
  * builder that gathers them.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Histories as lines of JSON; verification/checker/README.md describes the format. Nothing outside of this room knows the
+ * Histories as lines of JSON; verification/checker/README.md describes the format. Nothing outside this package knows the
  * JSON library.
  */
 @NullMarked

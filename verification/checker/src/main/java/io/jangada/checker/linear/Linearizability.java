@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Searches a linearization: an order of the calls that the model allows. In it no call comes before
- * one that had already returned when it was called (Wing and Gong 1993). The search remembers the
- * configurations that it has visited, and visits none twice (Lowe 2017).
+ * Searches for a linearization: an order of the calls that the model allows. If one call returned
+ * before another began, it must come first in that order (Wing and Gong 1993). The search remembers
+ * the configurations that it has visited, and visits none twice (Lowe 2017).
  *
  * <p>Thread-safe: keeps nothing between calls.
  */
@@ -21,13 +21,13 @@ public final class Linearizability {
 
     private Linearizability() {}
 
-    /** Searches a linearization of {@code calls} with the limit {@link #STATES_MAX}. */
+    /** Searches for a linearization of {@code calls} with the limit {@link #STATES_MAX}. */
     public static <S, I, O> LinearResult check(Model<S, I, O> model, List<Call<I, O>> calls) {
         return check(model, calls, STATES_MAX);
     }
 
     /**
-     * Searches a linearization of {@code calls}.
+     * Searches for a linearization of {@code calls}.
      *
      * @param statesMax the maximum number of configurations to remember. Each takes about 250
      *     bytes and a state. The search remembers fewer if there are more than 1,000 calls, because
@@ -40,8 +40,8 @@ public final class Linearizability {
     }
 
     /**
-     * Searches a linearization for each object separately. That is enough, because linearizability
-     * is local: the whole is linearizable if every part is.
+     * Searches for a linearization for each object separately. That is enough, because
+     * linearizability is local: the whole is linearizable if every part is.
      *
      * @param objectOf returns the object of a call
      * @param statesMax the limit for each object

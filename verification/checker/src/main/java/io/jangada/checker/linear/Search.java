@@ -18,7 +18,8 @@ import java.util.Set;
 final class Search<S, I, O> {
     private static final int HEAD = 0;
     /**
-     * Number of words for the set of calls from which on the search remembers fewer configurations.
+     * If the bit set of calls needs more words than this, the search remembers fewer
+     * configurations.
      */
     private static final int WORDS_MAX = 16;
 

@@ -1,4 +1,4 @@
-/** What makes a violation understood: a smallest history that still has it, and a picture of it. */
+/** Explains a violation with a minimal history that still has it, and a picture of it. */
 @NullMarked
 package io.jangada.checker.report;
 

@@ -102,8 +102,7 @@ final class Diagnosis {
         if (told.isPresent() && !isVersion(told)) {
             return violated(ViolationKind.WRONG_READ, what);
         }
-        // The key once had the version told, or the read missed its next change: the read did not
-        // see the right version.
+        // The read returned an older state of the key, so it missed a later change.
         long missedRevision = right.isPresent() ? right.modRevision() : lastChange(told.key());
         Operation writer = writer(missedRevision);
         boolean isPartial = isPartial(is, missedRevision, right);

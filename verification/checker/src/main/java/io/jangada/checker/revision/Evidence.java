@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** What clients saw of the revisions that no response acknowledged. Belongs to one thread. */
+/**
+ * The versions and events that clients saw for the revisions that no response acknowledged. Belongs
+ * to one thread.
+ */
 final class Evidence {
     private final Ledger ledger;
     /**

@@ -25,7 +25,7 @@ import java.util.Set;
  * one. Belongs to one thread.
  */
 final class Fillers {
-    /** Number of operations and watchers whose examination counts as one try. */
+    /** Examining this many operations and watchers counts as one try. */
     private static final int OPERATIONS_A_TRY = 8;
 
     private final Ledger ledger;

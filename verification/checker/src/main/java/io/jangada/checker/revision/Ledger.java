@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the responses say about each revision before the replay: the write that made it, the reads
- * to compare with its state, and the time by which it existed. Immutable once made.
+ * The facts that the responses give about each revision, collected before the replay: the write
+ * that made it, the reads to compare with its state, and the time by which it existed. Immutable
+ * once made.
  */
 final class Ledger {
     /** No response acknowledged the revision. */

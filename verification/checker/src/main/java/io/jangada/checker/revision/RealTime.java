@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the revisions against the order in time. If a store numbers its writes, linearizability
- * requires no more than this of the order in time. Suppose that one operation returned before
- * another was called. Then the first must not show a higher revision, nor an equal one if the
- * second made it.
+ * Checks the revisions against real-time order. For a store that numbers its writes,
+ * linearizability needs only the following rule about time. Suppose that one operation returned
+ * before another was called. Then the first must not show a higher revision, nor an equal one if
+ * the second made it.
  */
 final class RealTime {
     private final Ledger ledger;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * response contradicts a choice, it backtracks and tries the next cause. Belongs to one thread.
  */
 final class Replay {
-    /** Number of revisions of a watcher whose examination counts as one step. */
+    /** Examining this many revisions of a watcher counts as one step. */
     private static final int REVISIONS_A_STEP = 64;
 
     private final Ledger ledger;
@@ -101,9 +101,10 @@ final class Replay {
     }
 
     /**
-     * Notes a contradiction and returns false. Of the contradictions found with different choices,
-     * it keeps the one at the highest revision, because that one says most. It calls {@code how}
-     * only for such a one, because the description takes longer than the search.
+     * Records a contradiction and returns false. Different choices lead to different
+     * contradictions; this keeps the one at the highest revision, which is the most informative. It
+     * calls {@code how} only for a contradiction that it keeps, because the description takes
+     * longer than the search.
      */
     private boolean contradicted(Supplier<Violated> how) {
         if (furthest == null || log.last() > furthestRevision) {

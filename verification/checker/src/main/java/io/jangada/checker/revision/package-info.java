@@ -1,5 +1,5 @@
 /**
- * The check of a store that numbers its writes: replays them by their numbers. One call, one thread;
+ * The check of a store that numbers its writes: replays them by their numbers. Each call runs on one thread;
  * nothing is kept.
  */
 @NullMarked

@@ -1,4 +1,4 @@
-/** What a watcher must be told of a log of events. Pure functions over values. */
+/** Checks the events that a watcher received against the log. Pure functions over values. */
 @NullMarked
 package io.jangada.checker.watch;
 

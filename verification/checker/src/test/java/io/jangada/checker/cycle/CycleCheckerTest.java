@@ -50,7 +50,7 @@ class CycleCheckerTest {
 
     @Test
     void writesAgainstRealTimeOrderFormAG0Cycle() {
-        // Revisions order all keys alike: without the clock there is none.
+        // Revisions order the writes of all keys alike, so only real time can close a cycle.
         var built = new Histories()
                 .at(10, 50, txn(write("a"), write("b")), wrote(2, 2))
                 .at(10, 50, txn(write("a")), wrote(3, 1)).at(10, 50, txn(write("b")), wrote(1, 1));
@@ -72,7 +72,7 @@ class CycleCheckerTest {
 
     @Test
     void readSkewFormsAGSingleCycle() {
-        // One saw a part of the other: b as written, a as before.
+        // The reader saw a part of the transaction: the new b, but the old a.
         cycle(ViolationKind.CYCLE_G_SINGLE, 2, new Histories()
                 .at(10, 50, new Request.Put(Bytes.utf8("a"), Bytes.utf8("0")), new Response.Put(1))
                 .at(10, 50, write("a"), new Response.Put(3))

@@ -108,7 +108,7 @@ class LinearizabilityTest {
         assertThat(Linearizability.check(REGISTER, calls).answer()).isEqualTo(Answer.ILLEGAL);
     }
 
-    /** Against all orders, of which there are few enough. */
+    /** The histories are short enough to try every order. */
     @Test
     void agreesWithTryingAllOrders() {
         int illegal = 0;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Changes one thing of a history, which may or may not still be one of a correct store. */
+/** Makes one random change to a history. The result may or may not still be correct. */
 public final class Corruption {
     private Corruption() {}
 

@@ -12,28 +12,30 @@ import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import java.util.List;
 
-/** A history written down by hand; each call takes one nanosecond, and the next comes after it. */
+/**
+ * A history that a test spells out; each call takes one nanosecond, and the next comes after it.
+ */
 public final class Histories {
     private final HistoryBuilder builder;
     private long nanos;
 
-    /** Of a store that was empty. */
+    /** Starts with an empty store. */
     public Histories() {
         this(InitialState.EMPTY);
     }
 
-    /** Of a store that was {@code initial}. */
+    /** Starts with the store {@code initial}. */
     public Histories(InitialState initial) {
         builder = History.builder(initial);
     }
 
-    /** One more operation, after the last. */
+    /** Adds an operation after the last one. */
     public Histories then(Request request, Response response) {
         nanos += 2;
         return at(nanos, nanos + 1, request, response);
     }
 
-    /** One more operation, from when to when. */
+    /** Adds an operation that runs from {@code call} to {@code end}. */
     public Histories at(long call, long end, Request request, Response response) {
         builder.add(1, call, response instanceof Response.Unknown ? Operation.NEVER : end, request,
                 response);
@@ -41,29 +43,29 @@ public final class Histories {
         return this;
     }
 
-    /** Writes {@code value} and is told {@code revision}. */
+    /** Adds a put that returns {@code revision}. */
     public Histories put(String key, String value, long revision) {
         return then(new Request.Put(Bytes.utf8(key), Bytes.utf8(value)),
                 new Response.Put(revision));
     }
 
-    /** Writes {@code value} and is told nothing. */
+    /** Adds a put with an unknown outcome. */
     public Histories lostPut(String key, String value) {
         return then(new Request.Put(Bytes.utf8(key), Bytes.utf8(value)), new Response.Unknown());
     }
 
-    /** Reads one key at {@code revision} and is shown {@code kvs}. */
+    /** Adds a read of one key that returns {@code kvs} at {@code revision}. */
     public Histories get(String key, long revision, KeyValue... kvs) {
         return then(new Request.Range(Bytes.utf8(key)),
                 new Response.Range(revision, List.of(kvs)));
     }
 
-    /** The builder, for what is not here. */
+    /** The builder, for operations that have no shortcut here. */
     public HistoryBuilder builder() {
         return builder;
     }
 
-    /** What was written down. */
+    /** Returns the history so far. */
     public History history() {
         return builder.build();
     }

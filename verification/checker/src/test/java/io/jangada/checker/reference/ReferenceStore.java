@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that keeps a copy of every state. Written for plainness, and sharing nothing with what it
- * tests but the values.
+ * A store that keeps a copy of every state. It is written for clarity, and shares only the value
+ * types with the code under test.
  */
 final class ReferenceStore {
     final List<SortedMap<Bytes, KeyValue>> states = new ArrayList<>();
@@ -91,7 +91,7 @@ final class ReferenceStore {
         return true;
     }
 
-    /** What a member that has applied everything up to {@code applied} answers. */
+    /** Returns the answer of a member that has applied everything up to {@code applied}. */
     Response readAt(Request.Range range, long applied) {
         long revision = range.revision() == 0 ? applied : range.revision();
         if (revision > applied) {

@@ -5,16 +5,16 @@ import io.jangada.checker.history.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a simulated history is made of. */
+/** The size of a simulated history, and the features that it uses. */
 public record Scenario(int operations, int clients, int keys, int watches, int unknownPercent,
         boolean leases, boolean compactions, boolean serializable, boolean repeatsValues) {
 
-    /** With everything. */
+    /** A scenario with watchers, leases, compactions, serializable reads and unknown outcomes. */
     public static Scenario full(int operations) {
         return new Scenario(operations, 5, 6, 4, 5, true, true, true, false);
     }
 
-    /** What a linearizability checker without revisions of its own can look at. */
+    /** A scenario that is simple enough for the generic linearizability search. */
     public static Scenario small(int operations, int unknownPercent) {
         return new Scenario(operations, 4, 2, 0, unknownPercent, false, false, false, true);
     }

@@ -121,7 +121,7 @@ public final class Simulation {
         return store.apply(request, nanos);
     }
 
-    /** Carried out now, later or never; nobody will know. */
+    /** Gives the request an unknown outcome. The store carries it out now, later or never. */
     private void lose(Client client) {
         builder.addUnknown(client.id, client.callNanos, request(client));
         int draw = random.nextInt(3);

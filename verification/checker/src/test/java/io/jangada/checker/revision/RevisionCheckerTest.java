@@ -42,7 +42,7 @@ class RevisionCheckerTest {
         }
     }
 
-    /** Most of the ways in which writes of unknown outcome can be put in order contradict what was seen of their keys later. */
+    /** Most orders of the writes with unknown outcomes contradict later reads of their keys. */
     @Test
     void endsWaysThatContradictWhatWasSeenLater() {
         for (long seed = 1; seed <= 20; seed++) {

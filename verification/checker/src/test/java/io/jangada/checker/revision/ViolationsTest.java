@@ -20,7 +20,9 @@ import io.jangada.checker.reference.Histories;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each kind of violation is caught by its name, and its correct twin passes. */
+/**
+ * The checker reports each kind of violation as that kind, and passes a similar correct history.
+ */
 class ViolationsTest {
     private static final long SECOND = 1_000_000_000;
     private static final Bytes A = Bytes.utf8("a");
@@ -211,7 +213,7 @@ class ViolationsTest {
                 .isInstanceOf(Verdict.Undecided.class);
     }
 
-    /** Each of the watchers was told something, if only that there was nothing for it, of each of the revisions. */
+    /** Each watcher's progress response covers every revision, although it received no events. */
     @Test
     void manyWatchersOfManyUnacknowledgedRevisionsFitIntoMemory() {
         int revisions = 100_000;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Each guarantee of watches, broken by hand, is caught by its name. */
+/** Breaks each guarantee of watches, and expects the matching kind of violation. */
 class WatchViolationsTest {
     private static final Bytes A = Bytes.utf8("a");
     private static final Bytes B = Bytes.utf8("b");
