@@ -15,7 +15,7 @@ public enum DropReason {
     FORWARDING_DISABLED(false),
     /** The leader's log has too many uncommitted bytes. */
     UNCOMMITTED_LIMIT(true),
-    /** The queue before the core, or the queue of reads or transfers, is full. */
+    /** The queue in front of the core, or the queue of reads or transfers, is full. */
     OVERLOADED(true),
     /**
      * The member that should answer the read is no longer the leader; or the log of a new leader

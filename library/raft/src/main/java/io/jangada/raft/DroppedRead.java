@@ -8,6 +8,6 @@ import io.jangada.raft.model.Bytes;
  * again. Immutable.
  *
  * @param context identifies the read, as given to readIndex
- * @param reason why
+ * @param reason why the read was dropped
  */
 public record DroppedRead(Bytes context, DropReason reason) {}

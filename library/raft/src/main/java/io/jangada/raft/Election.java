@@ -12,8 +12,8 @@ final class Election {
     /** The reason for a campaign. */
     enum Cause {
         /**
-         * The member has not heard a leader for an election timeout, its leader is gone, or the
-         * application asks for a campaign.
+         * The member has not heard from a leader for an election timeout, its leader is gone, or
+         * the application asks for a campaign.
          */
         TIMEOUT,
         /**
@@ -32,7 +32,7 @@ final class Election {
     }
 
     /**
-     * Restarts the election timer, after a message from the leader, a granted vote, or the begin of
+     * Restarts the election timer, after a message from the leader, a granted vote, or the start of
      * a campaign.
      */
     void restartTimer() {
@@ -168,9 +168,9 @@ final class Election {
     }
 
     /**
-     * Whether this member ignores vote requests of a higher term, because it has heard a leader
-     * within the last election timeout. So a removed or disconnected member cannot disturb the
-     * group (Raft thesis 4.2.3).
+     * Whether this member ignores vote requests of a higher term, because it has heard from a
+     * leader within the last election timeout. So a removed or disconnected member cannot disturb
+     * the group (Raft thesis 4.2.3).
      */
     boolean isInLease() {
         return raft.config().checkQuorum() && raft.leader() != 0

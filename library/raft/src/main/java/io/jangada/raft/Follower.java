@@ -13,7 +13,10 @@ import java.util.List;
  */
 final class Follower implements Role {
     private final Raft raft;
-    /** For so many more ticks the leader waits for this member, which abstained when it was told to take over. */
+    /**
+     * If this member was abstaining when the leader told it to take over: the number of ticks for
+     * which the leader will still wait.
+     */
     private int takeOverTicks;
 
     Follower(Raft raft) {
@@ -186,7 +189,10 @@ final class Follower implements Role {
         return StepOutcome.ACCEPTED;
     }
 
-    /* A member abstains for a moment after each start. The leader sends TimeoutNow once, and refuses proposals while it waits. */
+    /*
+     * Campaigns now if a transfer is still waiting. A member abstains for a moment after each
+     * start. The leader sends TimeoutNow once, and refuses proposals while it waits.
+     */
     @Override
     public void handleVotesAgain() {
         if (takeOverTicks > 0) {

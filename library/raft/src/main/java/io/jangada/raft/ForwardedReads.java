@@ -14,8 +14,8 @@ import java.util.Iterator;
  */
 final class ForwardedReads {
     /**
-     * {@code committed} is this member's commit index at that time. No leader of the same log has a
-     * lower one.
+     * {@code committed} is this member's commit index when it forwarded the read. No leader of the
+     * same log has a lower one.
      */
     private record Asked(Bytes context, long tick, long committed) {}
 

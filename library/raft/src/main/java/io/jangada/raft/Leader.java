@@ -83,7 +83,7 @@ final class Leader implements Role {
         return true;
     }
 
-    /** Whether the leader has heard a quorum since the last check (Raft thesis 6.2). */
+    /** Whether the leader has heard from a quorum since the last check (Raft thesis 6.2). */
     private boolean checkQuorum() {
         Progress own = raft.progress(raft.id());
         if (own != null) {
@@ -197,8 +197,9 @@ final class Leader implements Role {
         EntryId hint = message.hint();
         raft.tracer().appendRefusalReceived(hint, message.from(), message.index());
         /*
-         * The follower's entry there has at most the hint's term. So in the leader's log, no entry
-         * after the last one with at most this term can match. The leader skips all of them.
+         * The follower's entry at the hinted index has at most the hint's term. So in the leader's
+         * log, no entry after the last one with at most this term can match. The leader skips all
+         * of them.
          */
         long candidate = hint.term() == 0
                 ? hint.index()

@@ -89,7 +89,7 @@ final class Lease {
         return nowNanos + stoodStillNanos;
     }
 
-    /** Restarts the promise, because this member has heard the leader of this term. */
+    /** Restarts the promise, because this member has heard from the leader of this term. */
     void heardLeader() {
         promiseStartNanos = nowNanos;
     }

@@ -22,7 +22,7 @@ public sealed interface ProposeOutcome {
     /**
      * The entries were certainly not accepted, so it is safe to propose them again.
      *
-     * @param reason why
+     * @param reason why the proposal was dropped
      * @param leader the leader's ID; 0 if this member knows no leader
      */
     record Dropped(DropReason reason, long leader) implements ProposeOutcome {}

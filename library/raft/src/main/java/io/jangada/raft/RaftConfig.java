@@ -38,16 +38,16 @@ import java.util.random.RandomGenerator;
  * @param maxInflightMessages the number of appends on their way to a peer
  * @param maxInflightBytes the payload on its way to a peer; a single append may exceed it; 0
  *     for no limit
- * @param checkQuorum whether a leader steps down if it has not heard a quorum for an election
- *     timeout (Raft thesis 6.2), and whether members that hear a leader refuse to vote (4.2.3)
+ * @param checkQuorum whether a leader steps down if it has not heard from a quorum for an election
+ *     timeout (Raft thesis 6.2), and whether members that hear from a leader refuse to vote (4.2.3)
  * @param preVote whether a member asks the others before it raises its term to campaign (Raft
  *     thesis 9.6)
  * @param readOnly how a leader makes reads linearizable; LEASE needs checkQuorum
- * @param leasePromiseNanos with LEASE, the time for which a member that has heard its leader
+ * @param leasePromiseNanos with LEASE, the time for which a member that has heard from its leader
  *     neither votes nor campaigns, by its own clock. Use the same value on all members, about an
  *     election timeout. 0 for no promise, so that each read asks a quorum
- * @param leaseDriftPercent with LEASE, the greatest difference between the rates of two
- *     members' clocks; the lease is shorter than the promise by this part
+ * @param leaseDriftPercent with LEASE, the greatest difference between the rates of two members'
+ *     clocks; the lease is shorter than the promise by this percentage
  * @param forwardProposals whether a follower forwards proposals to the leader
  * @param validateConfChanges whether a leader refuses changes that cannot be applied
  * @param stepDownOnRemoval whether a leader steps down when it is removed or becomes a learner

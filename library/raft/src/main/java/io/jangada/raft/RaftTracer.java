@@ -58,8 +58,8 @@ public interface RaftTracer {
             long term) {}
 
     /**
-     * This member ignores a vote request, because it has heard a leader recently. This lasts for
-     * {@code remainingTicks} more ticks.
+     * This member ignores a vote request, because it has heard from a leader recently. This lasts
+     * for {@code remainingTicks} more ticks.
      */
     default void voteIgnoredInLease(VoteKind kind, EntryId last, long vote, long from,
             EntryId candidate, long term, int remainingTicks) {}

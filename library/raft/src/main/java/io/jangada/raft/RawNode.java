@@ -109,7 +109,9 @@ public final class RawNode {
         return raft.propose(proposal(entries(data)));
     }
 
-    /** A leader gives the entries their places at once, so that it need not make each of them twice. */
+    /**
+     * A leader assigns term and index right away, so that it need not allocate each entry twice.
+     */
     private List<Entry> entries(List<Bytes> data) {
         if (raft.roleName() != RoleName.LEADER) {
             return FrozenList.of(data.size(), i -> Entry.proposed(EntryType.NORMAL, data.get(i)));

@@ -23,7 +23,7 @@ import java.util.Arrays;
  * two timeouts late.)
  */
 final class ReadOnly {
-    /** The greatest number of open renewals. If a lease needs more, it has already ended. */
+    /** The maximum number of open renewals. If a lease needs more, it has already ended. */
     private static final int RENEWALS_MAX = 16;
 
     /** {@code from} is 0 if the leader only renews its lease. */

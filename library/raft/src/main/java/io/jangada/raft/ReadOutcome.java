@@ -15,7 +15,7 @@ public sealed interface ReadOutcome {
     /**
      * The read was certainly not accepted.
      *
-     * @param reason why
+     * @param reason why the read was dropped
      * @param leader the leader's ID; 0 if this member knows no leader
      */
     record Dropped(DropReason reason, long leader) implements ReadOutcome {}

@@ -5,8 +5,8 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 
 /**
- * What a member does while it follows, campaigns or leads. {@link Raft} has checked the terms before a
- * role sees a message; roles are entered only through {@code Raft.becomeX}:
+ * The behaviour of a member while it follows, campaigns or leads. {@link Raft} has checked the
+ * terms before a role sees a message; roles are entered only through {@code Raft.becomeX}:
  *
  * <pre>
  *   Follower ──timeout──▶ Candidate (pre-vote) ──won──▶ Candidate ──won──▶ Leader
@@ -58,7 +58,7 @@ sealed interface Role permits Follower, Candidate, Leader {
 
     default void handleUnreachable(long peer) {}
 
-    /** This member abstains no more. */
+    /** Called when this member stops abstaining. */
     default void handleVotesAgain() {}
 
     default void handlePeerForgot(long peer) {}

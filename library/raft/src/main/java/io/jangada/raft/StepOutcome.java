@@ -12,7 +12,7 @@ public sealed interface StepOutcome {
     /**
      * The core certainly did not accept a proposal, read or transfer.
      *
-     * @param reason why
+     * @param reason why the request was dropped
      */
     record Dropped(DropReason reason) implements StepOutcome {}
 

@@ -9,18 +9,20 @@ import org.jspecify.annotations.Nullable;
  * Replaces a leader whose process has ended, without an election timeout. Belongs to the core's
  * thread.
  *
- * <p>A follower that hears of the end forgets its leader, and asks for pre-votes at once. Members
- * that still have the leader ignore that request (Raft thesis 4.2.3). So the term rises only if a
- * majority has lost the leader.
+ * <p>A follower that learns that the process has ended forgets its leader, and asks for pre-votes
+ * at once. Members that still have the leader ignore that request (Raft thesis 4.2.3). So the term
+ * rises only if a majority has lost the leader.
  *
- * <p>All followers hear of the end at about the same time, and would split their votes. So two
- * such candidates compare themselves: the one with the shorter log gives way. If the logs are
- * equal, the application's order decides. This lasts for one campaign. If that fails, the members'
- * random timeouts decide as usual.
+ * <p>All followers learn this at about the same time, and would split their votes. So two such
+ * candidates compare themselves: the one with the shorter log gives way. If the logs are equal, the
+ * application's order decides. This lasts for one campaign. If that fails, the members' random
+ * timeouts decide as usual.
  */
 final class Succession {
     private final Raft raft;
-    /** This member's campaign for the place of a leader that is gone. It is over once the role changes. */
+    /**
+     * This member's campaign to replace a leader that is gone. It is over once the role changes.
+     */
     private @Nullable Role campaign;
     private Comparator<Long> precedence = Long::compareUnsigned;
 
@@ -42,8 +44,9 @@ final class Succession {
     }
 
     /*
-     * Without pre-votes or check-quorum, one member's error would depose the leader. With leases,
-     * it would break a promise on which the leader's reads rely.
+     * Whether the configuration allows an immediate campaign. Without pre-votes or check-quorum,
+     * one member's false report would depose the leader. With leases, it would break a promise on
+     * which the leader's reads rely.
      */
     private boolean isAllowed() {
         RaftConfig config = raft.config();

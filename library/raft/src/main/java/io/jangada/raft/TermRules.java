@@ -31,7 +31,7 @@ final class TermRules {
     }
 
     /**
-     * Whether the message has no term: it is forwarded for a client, or refuses an append before
+     * Whether the message has no term: it is forwarded for a client, or refuses a pre-vote before
      * its sender knows any term.
      */
     private static boolean isUnstamped(Message message) {

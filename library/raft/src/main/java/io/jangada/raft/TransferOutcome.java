@@ -15,7 +15,7 @@ public sealed interface TransferOutcome {
     /**
      * The transfer was certainly not begun.
      *
-     * @param reason why
+     * @param reason why the request was dropped
      * @param leader the leader's ID; 0 if this member knows no leader
      */
     record Dropped(DropReason reason, long leader) implements TransferOutcome {}

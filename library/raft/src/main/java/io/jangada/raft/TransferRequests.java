@@ -31,8 +31,8 @@ final class TransferRequests {
         // This may first end an earlier transfer as replaced.
         TransferOutcome outcome = raft.role().transferTo(target);
         if (outcome instanceof TransferOutcome.Accepted && !isOpen(target)) {
-            // The leader gives up after one timeout. If there is a new leader, this member hears it
-            // within another one.
+            // The leader gives up after one timeout. If there is a new leader, this member hears
+            // from it within a second timeout.
             long deadline = tick + 2L * raft.config().electionTimeoutTicks();
             open.add(new Open(target, raft.leader(), raft.term(), deadline));
         }

@@ -19,7 +19,10 @@ import java.util.List;
  * progress. Belongs to the core's thread.
  */
 final class Unstable {
-    /** A value that is no entry's term. It means that the entry is not here. */
+    /**
+     * The term that stands for an entry that the unstable log does not have. No real entry has this
+     * term.
+     */
     static final long UNKNOWN_TERM = -1;
 
     /** The size that an entry takes in addition to its payload. */

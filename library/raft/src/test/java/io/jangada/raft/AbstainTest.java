@@ -10,7 +10,7 @@ import io.jangada.raft.tracker.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who has forgotten what it promised gives no vote, and is brought up to date from the beginning. */
+/** A member that lost data does not vote, and the leader probes its log from scratch. */
 class AbstainTest {
     private static TestNode abstaining() {
         TestNode node = TestNode.of(1, options -> options.preVote(true), 1, 2, 3);
@@ -63,7 +63,10 @@ class AbstainTest {
         assertThat(node.raft.log().committed()).isEqualTo(1);
     }
 
-    /** Its directory was rolled back to what an earlier leader had left there; the leader goes by what it had before. */
+    /**
+     * The member's directory was rolled back to an earlier leader's entries. The leader still
+     * relies on what the member acknowledged before that.
+     */
     @Test
     void takesAHeartbeatsWordForNothingThatItWasNotShown() {
         TestNode node = abstaining();
@@ -98,7 +101,7 @@ class AbstainTest {
         node.raft.step(new Message.AppendResponse(2, 1, 1, 3));
         node.messages();
 
-        /* Without the news its refusal passes for an old one. */
+        /* Until the leader learns of the data loss, it ignores the rejection as outdated. */
         node.raft.step(new Message.AppendReject(2, 1, 1, 3, EntryId.ZERO));
         Progress progress = node.raft.tracker().progress(2).orElseThrow();
         assertThat(progress.match()).isEqualTo(3);
@@ -115,7 +118,10 @@ class AbstainTest {
         assertThat(next.entries()).hasSize(2);
     }
 
-    /** A seed of the simulator: a wiped learner refused 101 appends in 0.8 s, one for each round of reads. */
+    /**
+     * Each round of reads sends heartbeats. Their answers must not each trigger an append to a peer
+     * that lost its log.
+     */
     @Test
     void readsDoNotAskAPeerAgainForWhatItHasLost() {
         TestNode leader = TestNode.of(1, 1, 2, 3).leader();
@@ -136,7 +142,9 @@ class AbstainTest {
         assertThat(refused(leader)).isEqualTo(2);
     }
 
-    /** Member 2, whose log is empty, refuses each append until none comes. How many came. */
+    /**
+     * Lets member 2, whose log is empty, reject appends until no more come. Returns their number.
+     */
     private static int refused(TestNode leader) {
         int count = 0;
         for (List<Message.AppendRequest> sent = leader.messages(Message.AppendRequest.class); !sent

@@ -7,7 +7,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Priority among candidates: who waits longer is elected only if the others cannot be. */
+/** A member with a longer campaign delay is elected only if the others cannot be. */
 final class CampaignDelayTest {
     private static TestNode node(long id, long seed, int delayTicks) {
         return TestNode.of(id, options -> RaftConfig

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Members tell each other in elections what is committed, since the leader that committed it may be gone (etcd-io/etcd#12359). */
 final class CommitInElectionsTest {
-    /** With entries 1 to 3 of term 1, of which the second makes member 2 a learner. */
+    /** Returns a member with entries 1 to 3 of term 1. Entry 2 makes member 2 a learner. */
     private static TestNode member(long id, ConfState members, long committed) {
         var storage = MemoryStorage.withConfState(members);
         ConfChange change = TestNode.change(ConfChangeType.ADD_LEARNER_NODE, 2);
@@ -45,7 +45,10 @@ final class CommitInElectionsTest {
         assertThat(candidate.candidate().raft.roleName()).isEqualTo(RoleName.LEADER);
     }
 
-    /** Who grants a vote by the members before the change tells of it, too: two groups would go on, each with a leader. */
+    /**
+     * The candidate asked the voters from before the change. If it counted their votes, the old and
+     * the new voters could each elect a leader.
+     */
     @Test
     void aVoteDoesNotCountThatTellsOfAChange() {
         TestNode candidate = member(1, TestNode.voters(1, 2, 3), 1).candidate();
@@ -71,7 +74,10 @@ final class CommitInElectionsTest {
         assertThat(node.committed()).isEqualTo(1);
     }
 
-    /** It counts what its own followers have: an entry of an earlier term is committed with the first one of its own. */
+    /**
+     * A leader counts only its followers' acknowledgements. An entry of an earlier term commits
+     * with the leader's own first entry.
+     */
     @Test
     void aLeaderCommitsByItsFollowersAlone() {
         TestNode leader = member(1, TestNode.voters(1, 2, 3), 1).leader();

@@ -7,7 +7,7 @@ import io.jangada.raft.model.ConfState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How members are told in logs and results. */
+/** Tests how logs and results print a configuration. */
 class ConfStateTest {
 
     @Test

@@ -10,7 +10,9 @@ import io.jangada.raft.storage.MemoryStorage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What promises durability leaves with the write that makes it durable, not before (thesis 3.8). */
+/**
+ * A message that promises durability leaves only after the write that it depends on (thesis 3.8).
+ */
 class DurableBeforeVisibleTest {
     private static RawNode node(boolean async) {
         var storage = MemoryStorage.withConfState(TestNode.voters(1, 2, 3));

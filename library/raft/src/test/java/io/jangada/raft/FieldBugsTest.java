@@ -17,11 +17,17 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What cores of other implementations have got wrong, each shown not to be so here; see verification/simulation/planted-bugs.md. */
+/**
+ * Shows that this core does not have bugs that other Raft implementations had; see
+ * verification/simulation/planted-bugs.md.
+ */
 final class FieldBugsTest {
     private static final Bytes READ = Bytes.utf8("read");
 
-    /** Leads 1, 2 and 3 in term 1; member 2 has acknowledged the first entry, 3 nothing. */
+    /**
+     * Returns the leader of 1, 2 and 3 in term 1; member 2 has acknowledged the first entry, 3
+     * nothing.
+     */
     private static TestNode leader() {
         TestNode leader = TestNode.of(1, 1, 2, 3).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
@@ -91,7 +97,10 @@ final class FieldBugsTest {
         assertThat(follower.raft.log().applied()).isEqualTo(2);
     }
 
-    /** Asked again under its name, a read has the index of its own time, and an echo of before says nothing of that. */
+    /**
+     * A read that is repeated with the same context gets a new index. An echo of an earlier
+     * heartbeat does not confirm it.
+     */
     @Test
     @DisplayName("the quorum of a read is not that of the same read asked again")
     void aReadAskedAgainUnderItsContextNeedsAQuorumOfItsOwn() {
@@ -133,14 +142,20 @@ final class FieldBugsTest {
                 .isEqualTo(TestNode.entries(1, 1));
     }
 
-    /** What {@code node} has to write when the leader of {@code term} has committed an entry of {@code entryTerm}. */
+    /**
+     * Sends {@code node} an entry of {@code entryTerm} from the leader of {@code term}, and returns
+     * the resulting write.
+     */
     private static StorageAppend written(RawNode node, long leader, long term, long entryTerm) {
         node.step(new Message.AppendRequest(leader, 1, term, EntryId.ZERO,
                 TestNode.entries(1, entryTerm), term == 3 ? 1 : 0));
         return node.ready().storageAppend().orElseThrow();
     }
 
-    /** Of two changes one at a time, a new leader must not begin the second while the first may be under way (2015). */
+    /**
+     * A new leader must not start a single-member change while an earlier one may be uncommitted.
+     * This flaw in Raft was found in 2015.
+     */
     @Test
     @DisplayName("a new leader changes no members before it has applied what it found")
     void aNewLeaderChangesNothingBeforeItsFirstCommit() {

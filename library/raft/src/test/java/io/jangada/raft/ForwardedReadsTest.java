@@ -44,7 +44,7 @@ final class ForwardedReadsTest {
         assertThat(follower.raft.droppedReads()).isEmpty();
     }
 
-    /** Such a leader has another log, in which nothing answers a read of this one. */
+    /** A leader with a lower commit index has a different log, so its answer is worthless here. */
     @Test
     void anAnswerWithLessThanWasCommittedHereIsNone() {
         TestNode follower = TestNode.of(1, 1, 2, 3);

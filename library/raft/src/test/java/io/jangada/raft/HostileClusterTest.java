@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster at work, whose messages are lost, repeated, reordered and spoilt, and which hears invented
- * ones: whatever comes from the network, nothing is thrown, and no member takes anything back that it
- * has stood for. (That members agree cannot be asked when their messages are forged.)
+ * Runs a cluster whose messages are lost, repeated, reordered, corrupted and forged. No message may
+ * cause an exception, or make a member take back its term, vote or commit index. The test cannot
+ * demand agreement, because forged messages can break it.
  */
 final class HostileClusterTest {
     private static final int STEPS = 30_000;
@@ -125,7 +125,7 @@ final class HostileClusterTest {
         int at = random.nextInt(Math.min(network.size(), 5));
         Message message = network.get(at);
         if (random.nextInt(20) != 0) {
-            network.remove(at); // Else it comes again.
+            network.remove(at); // Otherwise it is delivered again.
         }
         if (random.nextInt(30) == 0) {
             return;

@@ -21,13 +21,16 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What is known to be wrong with cores of this design, each shown not to be so here; see library/raft/README.md. */
+/**
+ * Shows that this core does not have the known defects of cores with the same design; see
+ * library/raft/README.md.
+ */
 final class KnownDefectsTest {
     private static final Bytes READ = Bytes.utf8("read");
 
     /**
-     * Cut off right after a heartbeat round, a leader in etcd's lease mode answers on from what it has
-     * until check-quorum fails, while the others elect and commit.
+     * In etcd's lease mode, a leader that is cut off right after a round of heartbeats keeps
+     * answering reads until check-quorum fails. Meanwhile the others can elect a leader and commit.
      */
     @Test
     @DisplayName("a lease read is not stale while another leader commits")
@@ -35,7 +38,7 @@ final class KnownDefectsTest {
         TestNetwork network = TestNetwork.of(3, options -> options.readOnly(ReadOnlyMode.LEASE)
                 .checkQuorum(true).leasePromiseNanos(1_000));
         tellAll(network, 0);
-        tellAll(network, 1_000); // Past what they may have promised before their start.
+        tellAll(network, 1_000); // Any promise from before the start has expired.
         network.campaign(1);
         network.tick(1, 9); // One tick before the leader's next check of its quorum.
         assertThat(answersAtOnce(network)).isTrue();
@@ -206,7 +209,7 @@ final class KnownDefectsTest {
                 .isEqualTo(new StepOutcome.Dropped(DropReason.MALFORMED));
     }
 
-    /** What a core says and does in a run that a seed decides, as text. */
+    /** Returns the core's output in the run for {@code seed}, as text. */
     private static List<String> run(long seed) {
         var said = new ArrayList<String>();
         var storage = MemoryStorage.withConfState(TestNode.voters(1, 2, 3));

@@ -121,7 +121,7 @@ final class LeaderTransferTest {
         assertThat(node.raft.log().last()).isEqualTo(EntryId.ZERO);
     }
 
-    /** All its log is there, but it has not heard the leader since. */
+    /** The member has its whole log, but has not heard from the leader since the restart. */
     @Test
     void aMemberThatHasJustRestartedTakesOver() {
         TestNode node = TestNode.withLog(1, new HardState(2, 3, 2), new long[]{1, 2}, 1, 2, 3);

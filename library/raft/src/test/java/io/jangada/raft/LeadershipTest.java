@@ -11,7 +11,7 @@ import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raft.tracker.ProgressState;
 import org.junit.jupiter.api.Test;
 
-/** What a member is once its role has changed, and what its application may ask of it. */
+/** A member's state after a change of role, and the requests that its application may make. */
 class LeadershipTest {
     @Test
     void aNewLeaderSendsItsFirstEntryAtOnce() {

@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Lease reads among members that are stopped at random, whose machines are suspended, which their clocks do not
- * count, whose clocks run at different rates within the drift, whose ticks come late or in bursts, over a network that delays, loses and cuts: none is stale.
+ * Checks that no lease read is stale under random faults. Members pause, and their machines are
+ * suspended while their clocks stand still. Clock rates differ within the allowed drift, and ticks
+ * come late or in bursts. The network delays and loses messages, and cuts members off.
  */
 final class LeaseSimulationTest {
     private static final long TICK = 100;
@@ -95,7 +96,7 @@ final class LeaseSimulationTest {
 
     private void run(Member member, Random random) {
         if (member.pausedUntil > now) {
-            return; // What comes meanwhile waits; ticks do not come.
+            return; // During a pause, messages queue up and no ticks arrive.
         }
         TestNode node = member.node;
         boolean ledBefore = node.raft.roleName() == RoleName.LEADER;

@@ -26,7 +26,7 @@ final class LeaseTest {
         return node;
     }
 
-    /** Leads 1, 2 and 3 at time {@code nanos}, its first entry committed. */
+    /** Returns the leader of 1, 2 and 3 at time {@code nanos}, with its first entry committed. */
     private static TestNode leader(long nanos) {
         TestNode leader = at(TestNode.of(1, LeaseTest::leases, 1, 2, 3), nanos).leader();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
@@ -103,7 +103,10 @@ final class LeaseTest {
         assertThat(isAnsweredAtOnce(leader)).isFalse();
     }
 
-    /** The clock stands still meanwhile; heartbeats from before may be echoed after. */
+    /**
+     * The clock stands still during the suspension, and echoes of earlier heartbeats may arrive
+     * after it.
+     */
     @Test
     void aSuspensionOfTheLeadersMachineEndsIt() {
         TestNode leader = leader(0);
@@ -182,11 +185,11 @@ final class LeaseTest {
                 .isEqualTo(new ReadOutcome.Dropped(DropReason.OVERLOADED, 1));
     }
 
-    // The other side: who has heard the leader.
+    // Returns a follower that has just heard from the leader.
 
     private static TestNode follower(long nanos) {
         TestNode follower = at(TestNode.of(2, LeaseTest::leases, 1, 2, 3), nanos);
-        at(follower, nanos + PROMISE); // What it may have promised before its start is over.
+        at(follower, nanos + PROMISE); // Any promise from before the start has expired.
         follower.raft.step(new Message.Heartbeat(1, 2, 1, 0, 1));
         follower.messages();
         return follower;

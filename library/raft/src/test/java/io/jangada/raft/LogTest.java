@@ -155,7 +155,7 @@ final class LogTest {
         RaftLog log = logFromSnapshot(ALL);
         log.appliedTo(applied, 0);
         log.acceptApplying(applying, 0, allowUnstable);
-        // A part that was cut pauses; going on at the same place shows what would come next.
+        // A partial batch pauses applying. Repeating appliedTo ends the pause without moving on.
         log.appliedTo(applied, 0);
         assertThat(indexes(log.nextCommitted(allowUnstable)).toString().replaceAll("[\\[\\],]",
                 "")).isEqualTo(expected);

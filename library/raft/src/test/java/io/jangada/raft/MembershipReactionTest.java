@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a leader does when a change of membership comes into force (thesis 4.2.2, 4.3). */
+/** How a leader reacts when a change of membership comes into force (thesis 4.2.2, 4.3). */
 class MembershipReactionTest {
     private final RecordedTracer record = new RecordedTracer();
 

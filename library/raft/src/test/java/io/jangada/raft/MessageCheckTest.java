@@ -12,7 +12,7 @@ import io.jangada.raft.model.Snapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is wrong with a message is named; what is at a bound is not wrong. */
+/** The check names each flaw of a message, and accepts values that are exactly at a limit. */
 class MessageCheckTest {
     private static final long NUMBER_MAX = Long.MAX_VALUE / 4;
 

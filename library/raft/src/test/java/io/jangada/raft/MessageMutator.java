@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Spoils messages: whatever their kind, each field may become something that nobody would send. */
+/** Corrupts messages of any kind. Each field may get a value that no correct member would send. */
 final class MessageMutator {
     private static final List<Class<?>> KINDS = List.of(Message.class.getPermittedSubclasses());
 
@@ -41,7 +41,7 @@ final class MessageMutator {
         }
     }
 
-    /** A message of any kind, about numbers near {@code number}. */
+    /** Returns a message of a random kind, with numbers close to {@code number}. */
     Message invented(long to, long number) {
         Class<?> kind = KINDS.get(random.nextInt(KINDS.size()));
         try {

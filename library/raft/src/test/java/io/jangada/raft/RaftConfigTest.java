@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a configuration may hold. */
+/** The values that a configuration accepts and refuses. */
 final class RaftConfigTest {
     record Wrong(String name, String value, UnaryOperator<RaftConfig.Builder> options) {
         @Override

@@ -33,7 +33,10 @@ final class RawNodeConfChangeTest {
     private final RawNode core = new RawNode(TestNode.plain(1, storage).build());
     private final List<ConfState> applied = new ArrayList<>();
 
-    /** A change with what it leads to, and what is left of that in the end. */
+    /**
+     * A change, the configuration that it enters, and the configuration after any joint state is
+     * left.
+     */
     record Change(ConfChange change, ConfState entered, ConfState left) {
         @Override
         public String toString() {

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Writes down what a core tells its tracer: the name and the arguments of each call. */
+/** Records the name and the arguments of each call that a core makes to its tracer. */
 final class RecordedTracer {
-    /** Every entry and every read takes these steps: tests of single events do not name them. */
+    /** The events that are not recorded, because every entry or read causes them. */
     private static final Set<String> STEPS = Set.of("appended", "committed", "acknowledged",
             "readTaken", "readsConfirmed");
 
@@ -38,7 +38,7 @@ final class RecordedTracer {
                 : String.valueOf(argument);
     }
 
-    /** What was written since this was last asked. */
+    /** Returns the events recorded since the last call. */
     List<String> take() {
         List<String> taken = List.copyOf(heard);
         heard.clear();

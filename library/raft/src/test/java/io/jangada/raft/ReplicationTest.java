@@ -254,7 +254,7 @@ final class ReplicationTest {
         leader.messages();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 1));
         leader.raft.step(new LocalEvent.PeerFull(2, true));
-        leader.raft.step(new LocalEvent.PeerFull(9, true)); // Which is no member.
+        leader.raft.step(new LocalEvent.PeerFull(9, true)); // Not a member.
         leader.raft.step(new LocalEvent.PeerFull(1, true));
         leader.raft.step(new LocalEvent.PeerFull(1, false));
         leader.messages();

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Asynchronous cores whose log writers work when the test says so: a follower's bound, a leader's fitness. */
+/**
+ * Tests cores whose log writers run only when the test lets them. A follower limits its unstable
+ * entries, and a leader with a stalled writer steps down.
+ */
 final class SlowStorageTest {
     private MemoryStorage storage = MemoryStorage.withConfState(TestNode.voters(1, 2, 3));
     private final ArrayDeque<StorageAppend> writes = new ArrayDeque<>();

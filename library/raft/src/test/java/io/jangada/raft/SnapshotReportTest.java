@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a leader does when it hears how the transfer of a snapshot ended. */
+/** How a leader reacts to the report that a snapshot was delivered or has failed. */
 class SnapshotReportTest {
     private final RecordedTracer record = new RecordedTracer();
     private final TestNode leader = TestNode.of(1, options -> options.tracer(record.tracer()),

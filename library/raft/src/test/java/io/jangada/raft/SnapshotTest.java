@@ -117,7 +117,10 @@ final class SnapshotTest {
         assertThat(node.raft.tracker().config().toConfState()).isEqualTo(four);
     }
 
-    /** Its log begins with a snapshot at 11, its empty entry is 12; messages are dropped. */
+    /**
+     * Returns a leader with a snapshot at 11 and its empty entry at 12. Its messages so far are
+     * dropped.
+     */
     private static TestNode leaderRestoredAtEleven() throws SnapshotOutOfDateException {
         var storage = new MemoryStorage();
         storage.applySnapshot(snapshot(TestNode.voters(1, 2)));

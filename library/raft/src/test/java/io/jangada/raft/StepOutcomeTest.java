@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever steps a message hears what became of it, whatever the role. */
+/** In every role, {@code step} returns the outcome of the message. */
 class StepOutcomeTest {
     private static final Snapshot SNAPSHOT = new Snapshot(new EntryId(1, 5),
             TestNode.voters(1, 2, 3), Bytes.EMPTY);

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Cores that hear each other: {@link #pump} delivers until nothing is left to say. */
+/** A network of cores. {@link #pump} delivers messages until none are left. */
 final class TestNetwork {
     private record Link(long from, long to) {}
 

@@ -21,8 +21,8 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /**
- * A core whose storage is immediate: what waits for storage is released, and what is for the core
- * itself is stepped, as soon as the messages are looked at.
+ * A core whose writes finish instantly. When the test takes its messages, the node releases those
+ * that wait for storage, and steps those addressed to itself.
  */
 final class TestNode {
     final MemoryStorage storage;
@@ -54,7 +54,7 @@ final class TestNode {
         return new TestNode(MemoryStorage.withConfState(members), id, options -> options);
     }
 
-    /** With a stored log of entries of these terms from index 1 on. */
+    /** Returns a node whose stored log has entries of {@code terms}, from index 1 on. */
     static TestNode withLog(long id, HardState hardState, long[] terms, long... voters) {
         return withLog(id, options -> options, hardState, terms, voters);
     }
@@ -127,7 +127,7 @@ final class TestNode {
         return raft.tracker().progress(member).orElseThrow();
     }
 
-    /** What the core has to say to others; what it says to itself is heard. */
+    /** Returns the messages to other members, and steps those that the core sends to itself. */
     List<Message> messages() {
         var others = new ArrayList<Message>();
         while (!raft.outbox().isEmpty()) {
@@ -148,14 +148,14 @@ final class TestNode {
         return messages().stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Candidate, with its own vote, at the next term. */
+    /** Campaigns for the next term, and counts this node's own vote. */
     TestNode candidate() {
         campaign();
         messages();
         return this;
     }
 
-    /** Leader at the next term, its messages dropped. */
+    /** Makes this node the leader of the next term, and drops its messages. */
     TestNode leader() {
         raft.becomeCandidate();
         raft.becomeLeader();

@@ -26,7 +26,10 @@ final class UnstableTest {
         return new Snapshot(new EntryId(1, index), ConfState.EMPTY, Bytes.EMPTY);
     }
 
-    /** With a snapshot, if its index is not 0, and {@code count} entries from 5 on. */
+    /**
+     * Returns an unstable log with {@code count} entries from index 5 on, and a snapshot unless
+     * {@code snapshotIndex} is 0.
+     */
     private static Unstable unstable(long snapshotIndex, int count) {
         var unstable = new Unstable(5, RaftTracer.NONE);
         if (snapshotIndex != 0) {

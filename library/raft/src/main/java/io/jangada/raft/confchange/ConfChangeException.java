@@ -5,7 +5,7 @@ package io.jangada.raft.confchange;
 public final class ConfChangeException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Has the text of etcd's core. */
+    /** Creates the exception. {@code text} is the message that etcd's core uses. */
     ConfChangeException(String text) {
         super(text);
     }

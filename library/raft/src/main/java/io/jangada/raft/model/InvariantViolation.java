@@ -8,7 +8,7 @@ package io.jangada.raft.model;
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Has the broken rule and its numbers. */
+    /** Creates the exception. {@code message} names the broken rule and its numbers. */
     public InvariantViolation(String message) {
         super(message);
     }

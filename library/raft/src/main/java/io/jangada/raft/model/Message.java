@@ -94,7 +94,7 @@ public sealed interface Message {
      */
     record VoteRequest(long from, long to, long term, EntryId last, boolean transfer,
             EntryId committed) implements Message, Ballot {
-        /** Without a committed entry. */
+        /** Creates a request that names no committed entry. */
         public VoteRequest(long from, long to, long term, EntryId last, boolean transfer) {
             this(from, to, term, last, transfer, EntryId.ZERO);
         }
@@ -108,7 +108,7 @@ public sealed interface Message {
      */
     record VoteResponse(long from, long to, long term, boolean granted,
             EntryId committed) implements Message, Ballot {
-        /** Without a committed entry. */
+        /** Creates a response that names no committed entry. */
         public VoteResponse(long from, long to, long term, boolean granted) {
             this(from, to, term, granted, EntryId.ZERO);
         }
@@ -124,7 +124,7 @@ public sealed interface Message {
      */
     record PreVoteRequest(long from, long to, long term, EntryId last,
             EntryId committed) implements Message, Ballot {
-        /** Without a committed entry. */
+        /** Creates a request that names no committed entry. */
         public PreVoteRequest(long from, long to, long term, EntryId last) {
             this(from, to, term, last, EntryId.ZERO);
         }
@@ -139,7 +139,7 @@ public sealed interface Message {
      */
     record PreVoteResponse(long from, long to, long term, boolean granted,
             EntryId committed) implements Message, Ballot {
-        /** Without a committed entry. */
+        /** Creates a response that names no committed entry. */
         public PreVoteResponse(long from, long to, long term, boolean granted) {
             this(from, to, term, granted, EntryId.ZERO);
         }

@@ -5,8 +5,8 @@ import io.jangada.raft.model.Message;
 import java.util.ArrayDeque;
 
 /**
- * The queue before the core. It takes the messages, proposals, ticks and requests for the node (in
- * etcd's node: propc, recvc and tickc). {@link NodeLimits} limits it.
+ * The queue in front of the core. It takes the messages, proposals, ticks and requests for the node
+ * (in etcd's node: propc, recvc and tickc). {@link NodeLimits} limits it.
  *
  * <p>Thread-safe: it uses one lock, held for a few field accesses, and calls nothing meanwhile.
  */
@@ -92,7 +92,9 @@ final class Mailbox {
         return put == Put.QUEUED ? wake() : put;
     }
 
-    /** Like {@link #put(Proposal)}, but never asks for the loop: see {@link #flush}. */
+    /**
+     * Like {@link #put(Proposal)}, but never asks the caller to wake the loop: see {@link #flush}.
+     */
     synchronized Put putQuietly(Proposal proposal) {
         if (stopped) {
             return Put.STOPPED;
@@ -111,7 +113,7 @@ final class Mailbox {
         return Put.QUEUED;
     }
 
-    /** Asks for the loop, if proposals wait for it. */
+    /** Tells the caller whether to wake the loop for waiting proposals. */
     synchronized Put flush() {
         return stopped || proposals.isEmpty() ? Put.QUEUED : wake();
     }

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The core for callers on any thread (etcd raft: Node). It puts bounded queues before one loop,
- * which owns the {@link RawNode}.
+ * The core for callers on any thread (etcd raft: Node). It puts bounded queues in front of one
+ * loop, which owns the {@link RawNode}.
  *
  * <p>Each run of the loop takes all waiting items. It steps the messages, counts the ticks, and
  * handles events and requests in their order. Then it gives all proposals to the core in one batch,
@@ -33,7 +33,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe: any thread may call any method, and none blocks. Callbacks run on the loop, or on
  * the caller's thread if the node refuses a request at once. They must not block or throw. An
- * exception of the core stops the node, and leaves the loop's task.
+ * exception of the core stops the node, and propagates out of the loop's task.
  */
 public final class Node {
     /** The fields down to {@code slotTaken} belong to the loop. */

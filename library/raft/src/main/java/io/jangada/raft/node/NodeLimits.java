@@ -2,7 +2,7 @@
 package io.jangada.raft.node;
 
 /**
- * The limits of the queues before the core. Immutable.
+ * The limits of the queues in front of the core. Immutable.
  *
  * @param proposalCountMax the number of waiting proposals; further ones are dropped as
  *     overloaded

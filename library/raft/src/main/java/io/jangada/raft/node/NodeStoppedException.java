@@ -5,7 +5,7 @@ package io.jangada.raft.node;
 public final class NodeStoppedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Has a fixed text. */
+    /** Creates the exception. */
     public NodeStoppedException() {
         super("the node is stopped");
     }

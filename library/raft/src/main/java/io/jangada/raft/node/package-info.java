@@ -1,4 +1,4 @@
-/** Node, the thread-safe front of the core: bounded queues before one loop. */
+/** Node, the thread-safe front of the core: bounded queues in front of one loop. */
 @NullMarked
 package io.jangada.raft.node;
 

@@ -109,7 +109,7 @@ public final class IdSet {
         return fewer.length == 0 ? EMPTY : new IdSet(fewer);
     }
 
-    /** The IDs that are in at least one of both sets. */
+    /** The IDs that are in either set. */
     public IdSet union(IdSet that) {
         if (that.isEmpty()) {
             return this;

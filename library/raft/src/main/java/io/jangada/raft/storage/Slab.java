@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /**
  * Consecutive entries in arrays: the payloads in one, and the term, type and payload end of each
- * entry in others. For one thread.
+ * entry in others. Belongs to one thread.
  */
 final class Slab {
     /** The payload size of a normal slab. */

@@ -5,7 +5,7 @@ package io.jangada.raft.storage;
 public final class SnapshotOutOfDateException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Has the text of etcd's core. */
+    /** Creates the exception, with the same message as in etcd's core. */
     public SnapshotOutOfDateException() {
         super("requested index is older than the existing snapshot");
     }

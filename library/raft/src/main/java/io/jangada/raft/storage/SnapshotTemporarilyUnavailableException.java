@@ -8,7 +8,7 @@ package io.jangada.raft.storage;
 public final class SnapshotTemporarilyUnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Has the text of etcd's core. */
+    /** Creates the exception, with the same message as in etcd's core. */
     public SnapshotTemporarilyUnavailableException() {
         super("snapshot is temporarily unavailable");
     }

@@ -36,7 +36,7 @@ public interface Storage {
      * Whether {@link #entries} can begin at {@code index} now. A storage that has this entry only on its disk begins to read it, and
      * returns false. The core goes on without the entry, until the application calls {@link io.jangada.raft.RawNode#entriesLoaded}.
      *
-     * @param index of an entry that this storage has
+     * @param index the index of an entry that this storage has
      */
     default boolean maybeLoad(long index) {
         return true;
@@ -72,10 +72,10 @@ public interface Storage {
      */
     long term(long index) throws CompactedException, UnavailableException;
 
-    /** The index of the last entry; without entries, that of the snapshot. */
+    /** The index of the last entry; without entries, the index of the snapshot. */
     long lastIndex();
 
-    /** The index of the first entry; without entries, that of the next one. */
+    /** The index of the first entry; without entries, the index that the next entry will get. */
     long firstIndex();
 
     /**

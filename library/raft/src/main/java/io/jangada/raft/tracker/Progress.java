@@ -74,7 +74,7 @@ public final class Progress {
         return sentCommit;
     }
 
-    /** Whether the leader has heard the member since the last quorum check. */
+    /** Whether the leader has heard from the member since the last quorum check. */
     public boolean isRecentActive() {
         return recentActive;
     }

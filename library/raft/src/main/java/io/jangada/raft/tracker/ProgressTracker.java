@@ -127,7 +127,7 @@ public final class ProgressTracker {
         return at < 0 ? 0 : progress.at(at).match();
     }
 
-    /** Whether the leader has heard a quorum since the last check. */
+    /** Whether the leader has heard from a quorum since the last check. */
     public boolean isQuorumActive() {
         return config.voters().voteResult(activityOf) == VoteResult.WON;
     }

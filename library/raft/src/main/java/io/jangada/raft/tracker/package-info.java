@@ -1,4 +1,4 @@
-/** What a leader knows about each member, and the configuration in force. Owned by the core's thread. */
+/** The leader's view of each member, and the configuration in force. Owned by the core's thread. */
 @NullMarked
 package io.jangada.raft.tracker;
 

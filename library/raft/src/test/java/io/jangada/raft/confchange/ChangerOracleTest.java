@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * From every configuration of three ids that can be reached, every change of up to two steps, simple
- * and joint, leads where the naive rules lead, or is refused with the same words.
+ * Compares {@code Changer} with {@link NaiveConfig}. The test tries every simple and joint change
+ * of up to two steps, from every reachable configuration of three IDs. Both must give the same
+ * result or the same error message.
  */
 class ChangerOracleTest {
     private static final long LAST_INDEX = 7;
@@ -88,7 +89,7 @@ class ChangerOracleTest {
         }
     }
 
-    /** {@code what} is asked only if the comparison fails: there are 200,000 of them. */
+    /** Calls {@code what} only on a failure, because there are 200,000 comparisons. */
     private void compare(Pair from, Supplier<String> what, Change<Changed> change,
             Change<NaiveConfig> naiveChange) {
         compared++;
@@ -129,7 +130,10 @@ class ChangerOracleTest {
         throw new AssertionError(text.get() + ": not refused, should be: " + words);
     }
 
-    /** Who was a member keeps its progress; who becomes one begins as a probe that counts as active. */
+    /**
+     * An existing member keeps its progress. A new member starts in the probe state, and counts as
+     * active.
+     */
     private static void assertProgress(Changed actual, NaiveConfig expected,
             Supplier<String> text) {
         boolean same = actual.progress().size() == expected.members.size();

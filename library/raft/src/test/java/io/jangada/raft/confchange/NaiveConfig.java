@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A configuration written down as a table of members and their marks, and the rules of its changes one
- * after the other: what {@code Changer} is compared with.
+ * The oracle for {@code Changer}. It keeps a configuration as a table of members with flags, and
+ * applies the rules of a change one by one.
  */
 final class NaiveConfig {
-    /** What a member is. */
+    /** The sets that a member belongs to. */
     static final class Marks {
         boolean incoming;
         boolean outgoing;

@@ -14,10 +14,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Breadth first through the states of a group. A state is a row of numbers: the states of the members,
- * the history, what is left of the scope's budgets, and all messages ever sent that can still have an
- * effect, ascending. Messages stay, so that each may arrive late, again, or never. States are told
- * apart by a hash of 64 bits: among ten million the chance that two are mixed up is one in 400,000.
+ * Searches the states of a group breadth first. A state is a row of numbers: the states of the
+ * members, the history, what is left of the scope's budgets, and all messages ever sent that can
+ * still have an effect, ascending. Messages stay, so that each may arrive late, again, or never.
+ * States are told apart by a hash of 64 bits: among ten million the chance that two are mixed up is
+ * one in 400,000.
  */
 final class Explorer {
     private static final int HISTORY = Scope.MEMBERS;
@@ -28,13 +29,14 @@ final class Explorer {
     private static final int CRASH_LEFT = 64;
 
     /**
-     * How it went.
+     * The result of an exploration.
      *
      * @param states how many distinct states were met
-     * @param depth the length of the longest way to one of them
+     * @param depth the length of the longest path to one of them
      * @param steps how many steps between states were taken
-     * @param ended whether there is no other state
-     * @param violation the property that does not hold, and the way there; empty if all hold
+     * @param ended whether all reachable states were visited
+     * @param violation the property that does not hold, and the path to the violation; empty if all
+     *     hold
      */
     record Result(int states, int depth, long steps, boolean ended, String violation) {}
 
@@ -158,7 +160,7 @@ final class Explorer {
         }
     }
 
-    /** What {@code event} at {@code member} makes of {@code state}; null if nothing. */
+    /** Returns the state after {@code event} happens at {@code member}; null if nothing changes. */
     int @Nullable [] after(int[] state, int member, int event) {
         Step step = table.step(member, state[member], event);
         int budget = state[BUDGET] - cost(event);

@@ -18,9 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Raft's properties hold in every state that is reachable within a small scope, and what breaks them
- * is found. The smaller scopes are explored to their ends, the larger ones to a number of states. For the
- * thorough test the property {@code jangada.explore.states} sets this number, over all starts.
+ * Raft's properties hold in every state that is reachable within a small scope, and the exploration
+ * finds faults that break them. The smaller scopes are explored completely, the larger ones to a
+ * number of states. For the thorough test the property {@code jangada.explore.states} sets this
+ * number, over all starts.
  */
 class ExplorerTest {
     private static final int STATES = Integer.getInteger("jangada.explore.states", 1_100_000);
@@ -140,7 +141,7 @@ class ExplorerTest {
         report(limits.toString(), explorer, result);
         assertThat(result.violation()).isEmpty();
         assertThat(result.ended()).isTrue();
-        // Not a rule: a change of the core may change it, and then one should know why.
+        // A change to the core may change this number. If it does, find out why.
         assertThat(result.states()).isEqualTo(states);
     }
 

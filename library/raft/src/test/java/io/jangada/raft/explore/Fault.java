@@ -4,21 +4,24 @@ package io.jangada.raft.explore;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 
-/** A mistake put around a correct core, to see that the exploration finds it. One for each member. */
+/**
+ * A bug that wraps a correct core, to check that the exploration finds it. Each member has its own
+ * instance.
+ */
 interface Fault {
     Fault NONE = new Fault() {};
 
-    /** What the core gets to see of a message. */
+    /** Returns the message that the core receives in place of {@code message}. */
     default Message received(Message message) {
         return message;
     }
 
-    /** What leaves in place of a message. */
+    /** Returns the message that is sent in place of {@code message}. */
     default Message sent(Message message) {
         return message;
     }
 
-    /** What reaches the disk of a hard state. */
+    /** Returns the hard state that is written in place of {@code state}. */
     default HardState written(HardState state) {
         return state;
     }

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells states of members apart by everything that is reachable from them, whatever fields there are
- * or will be, but for options, timers, which the exploration does not use, and scratch memory.
+ * Identifies a member's state by all fields reachable from it, including fields that are added
+ * later. It skips options, scratch memory, and timers, which the exploration does not use.
  */
 final class Fingerprint {
     private static final Set<String> WITHOUT_MEANING = Set.of("elapsedTicks",
@@ -87,7 +87,7 @@ final class Fingerprint {
         return type.getPackageName().equals("io.jangada.raft") && !type.isRecord();
     }
 
-    /** What is in the window; what was in its memory before has no meaning. */
+    /** Adds only the appends in the window, not stale slots of the ring. */
     private void addRing(Object inflights) {
         int start = (int) get(inflights, ring("start"));
         int count = (int) get(inflights, ring("count"));

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What happened on the way to a state, as far as the properties ask for it: members forget in a crash
- * what they led and committed. Immutable.
+ * The leaders and commits on the path to a state. The properties need this record, because a member
+ * that crashes loses what it led and committed. Immutable.
  *
- * @param leaders by term, counted from 0: who has led it, counted from 1; 0 for nobody
- * @param committed what was committed, by index, counted from 0
+ * @param leaders for each term from 0, its leader's ID; 0 if it had none
+ * @param committed the committed entries, by position from 0
  */
 record History(List<Integer> leaders, List<Committed> committed) {
     /**
@@ -27,7 +27,10 @@ record History(List<Integer> leaders, List<Committed> committed) {
         committed = List.copyOf(committed);
     }
 
-    /** With what {@code member}, counted from 0, adds in state {@code local}. */
+    /**
+     * Returns this history plus the leadership and commits of {@code member}, counted from 0, in
+     * state {@code local}.
+     */
     History with(int member, Local local) {
         boolean newLeader = local.leads && leader(local.term) == 0;
         boolean newCommitted = local.commit > committed.size();

@@ -3,7 +3,7 @@ package io.jangada.raft.explore;
 
 import io.jangada.raft.model.Message;
 
-/** What can happen to one member. */
+/** An event at one member. */
 sealed interface Input {
     /** A message arrives, for the first time or again. */
     record Deliver(Message message) implements Input {}
@@ -11,10 +11,10 @@ sealed interface Input {
     /** Its election timer runs out. */
     record Campaign() implements Input {}
 
-    /** It is asked to log an entry. */
+    /** The application proposes an entry. */
     record Propose() implements Input {}
 
-    /** It is asked for the change of the scope. */
+    /** The application proposes the scope's membership change. */
     record Change() implements Input {}
 
     /** The leader's heartbeat timer runs out. */

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of one member: how to get there again, what the properties ask for, and the steps from
- * there that are known. A log is a list of numbers of entries, equal for equal entries only.
+ * One state of one member: the inputs that reproduce it, the values that the properties check, and
+ * the known steps from it. A log is a list of entry numbers; only equal entries have the same
+ * number.
  */
 final class Local {
     /** Where a step leads. */
@@ -25,7 +26,7 @@ final class Local {
         }
     }
 
-    /** What it starts from. */
+    /** The contents of the disk at the member's last start. */
     final Durable base;
     /** The state before the last input; null at a start. */
     final @Nullable Local before;

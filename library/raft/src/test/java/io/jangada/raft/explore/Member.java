@@ -24,7 +24,7 @@ import java.util.Random;
 /** One core with its disk. Committed entries are applied at once; the state machine is not durable. */
 final class Member {
     /**
-     * What survives a crash.
+     * The state that survives a crash.
      *
      * @param hardState the last one written
      * @param log all entries written
@@ -78,7 +78,7 @@ final class Member {
         return core.basicStatus().softState().role() == RoleName.LEADER;
     }
 
-    /** The log as the core sees it: what is written and what is handed out to be. */
+    /** The log as the core sees it, including pending writes. */
     List<Entry> log() {
         var log = new ArrayList<Entry>(storageEntries());
         for (StorageAppend write : writes) {
@@ -102,7 +102,7 @@ final class Member {
         }
     }
 
-    /** Carries {@code input} out; a crash is up to whoever makes members. */
+    /** Handles {@code input}. The caller handles a crash, by creating a new member. */
     void take(Input input) {
         switch (input) {
             case Input.Deliver deliver -> core.step(fault.received(deliver.message()));
@@ -155,7 +155,7 @@ final class Member {
         sent.add(fault.sent(message));
     }
 
-    /** What was sent since this was last asked. */
+    /** Returns the messages sent since the last call. */
     List<Message> takeSent() {
         List<Message> taken = sent;
         sent = new ArrayList<>();

@@ -8,7 +8,7 @@ import io.jangada.raft.quorum.Vote;
 import io.jangada.raft.quorum.VoteResult;
 import java.util.function.IntPredicate;
 
-/** What must hold in every state (Raft thesis figure 3.2, and 3.6.3). */
+/** The properties that must hold in every state (Raft thesis figure 3.2, and 3.6.3). */
 final class Properties {
     private final Table table;
     private final JointConfig votersAtStart;
@@ -46,7 +46,10 @@ final class Properties {
         return "";
     }
 
-    /** What a member has committed is what the group has, whoever was first. */
+    /**
+     * Whether the member's committed entries equal those that were first committed at the same
+     * indexes.
+     */
     private static boolean hasCommitted(Local member, History history) {
         for (int i = 0; i < member.commit; i++) {
             if (member.log[i] != history.committed().get(i).entry()) {
@@ -84,8 +87,8 @@ final class Properties {
     }
 
     /**
-     * A committed entry is on the disks of a quorum, and no election can lose it: nobody without it
-     * has a log that would win the votes of a quorum as the disks are.
+     * Checks that a committed entry is on the disks of a quorum, and that no election can lose it.
+     * Given the logs on disk, no member without the entry may be able to win.
      */
     private String lost(Local[] members, int position, int entry) {
         IntPredicate holds = i -> has(members[i].durableLog, position, entry);

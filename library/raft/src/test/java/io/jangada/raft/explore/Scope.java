@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What is explored. All members start with empty logs.
+ * The setup and the bounds of an exploration. All members start with empty logs.
  *
- * @param voters who votes at the start, of the members 1, 2 and 3
+ * @param voters the initial voters among the members 1, 2 and 3
  * @param change the one change of membership that a leader may propose
  * @param disk whether a member may go on while its disk writes
- * @param limits how far it goes
- * @param fault what is broken on purpose
+ * @param limits the bounds of the exploration
+ * @param fault the bug to inject
  */
 record Scope(ConfState voters, Optional<ConfChange> change, Disk disk, Limits limits,
         Supplier<Fault> fault) {
@@ -23,17 +23,17 @@ record Scope(ConfState voters, Optional<ConfChange> change, Disk disk, Limits li
 
     /** When writes are done. */
     enum Disk {
-        /** What is handed out is written before the next input; only a crash comes before. */
+        /** Each write finishes before the next input, unless the member crashes first. */
         FAST,
         /** A write is a step of its own, with other inputs before it. */
         SLOW
     }
 
     /**
-     * How far it goes.
+     * The bounds of an exploration.
      *
-     * @param terms nobody campaigns for a higher one
-     * @param entries nothing is proposed by a leader whose log is as long
+     * @param terms the highest term for which a member campaigns
+     * @param entries the log length at which a leader stops proposing
      * @param crashes how many times members crash
      * @param heartbeats how many times leaders send heartbeats
      */

@@ -4,7 +4,10 @@ package io.jangada.raft.explore;
 import io.jangada.raft.model.Message;
 import java.util.Arrays;
 
-/** Leads to a state from which an exploration starts: the dangerous ones are many steps away. */
+/**
+ * Drives the group to the state from which an exploration starts. The dangerous states are many
+ * steps away from a fresh group.
+ */
 final class Script {
     private final Explorer explorer;
     private int[] state;
@@ -51,7 +54,7 @@ final class Script {
                 .deliver(Message.AppendResponse.class, follower, leader);
     }
 
-    /** Delivers the message of this kind that was first sent last. */
+    /** Delivers the newest message of this kind, going by when each was first sent. */
     Script deliver(Class<? extends Message> kind, int from, int to) {
         int found = Arrays.stream(explorer.messages(state))
                 .filter(number -> kind.isInstance(explorer.table().message(number)))
@@ -63,7 +66,7 @@ final class Script {
         return event(to, Table.DELIVER + found);
     }
 
-    /** On a slow disk, all writes of {@code member} are done. */
+    /** Finishes all pending writes of {@code member}. Only a slow disk has any. */
     private Script written(int member) {
         while (explorer.table().local(state[member - 1]).isWriting) {
             event(member, Table.WRITTEN);

@@ -7,7 +7,7 @@ enum Start {
     FRESH,
     /** Member 1 leads. */
     LEADER,
-    /** What is committed is the leader's first entry. */
+    /** The leader's first entry is committed. */
     COMMITTED,
     /** The leader has proposed the change of the scope. */
     CHANGING,
@@ -18,7 +18,7 @@ enum Start {
     /** The first of the two leads again, in term 3, and still has its old entry (thesis figure 3.7). */
     OLD_ENTRY;
 
-    /** The state there. */
+    /** Returns the state that this start stands for. */
     int[] state(Explorer explorer) {
         return lead(new Script(explorer)).state();
     }

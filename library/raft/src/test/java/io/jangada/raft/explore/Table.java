@@ -12,12 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All states of members met so far, numbered, with what each event makes of them. A step that is not
- * known yet is carried out by a real core, which is brought into its state by the inputs that led
- * there since its last start.
+ * Numbers all member states seen so far, and caches the result of each event in each state. To
+ * compute a new step, it replays the inputs since the member's last start on a real core.
  *
- * <p>An event of a member is a number: one of the constants here, or {@link #DELIVER} plus the number
- * of a message; twice that, and one more if the member crashes before anything is written.
+ * <p>An event of a member is a number: one of the constants here, or {@link #DELIVER} plus the
+ * number of a message. That number is doubled, and 1 is added if the member crashes before anything
+ * is written.
  */
 final class Table {
     static final int CAMPAIGN = 0;
@@ -102,7 +102,9 @@ final class Table {
         });
     }
 
-    /** What {@code event} makes of the state {@code from} of {@code member}. */
+    /**
+     * Returns the step that {@code event} causes when {@code member} is in the state {@code from}.
+     */
     Step step(int member, int from, int event) {
         Local local = locals.get(from);
         Step known = local.known(event);
@@ -145,7 +147,7 @@ final class Table {
         };
     }
 
-    /** What an event is, in words. */
+    /** Describes {@code event} in words. */
     String describe(int event) {
         return input(event / 2) + (event % 2 == 1 ? ", then crashes before it writes" : "");
     }

@@ -92,10 +92,10 @@ final class NodeStartTest {
         Ready first = next();
         assertReady(first, new HardState(1, 0, 1), added, added, true);
         save(node, storage, first);
-        runLoop(); // Applied: while a change is not, nobody campaigns.
+        runLoop(); // Applies the change, which would otherwise block the campaign.
 
         node.step(new LocalEvent.Campaign());
-        save(node, storage, next()); // The own vote.
+        save(node, storage, next()); // Saves the node's vote for itself.
         Ready empty = next();
         assertThat(empty.entries()).containsExactly(entry(2, 2, ""));
         node.propose(Bytes.utf8("foo"), ignored -> {});
@@ -140,7 +140,7 @@ final class NodeStartTest {
         assertAppliesAfterRestart(storage, entry(1, 3, "foo"));
     }
 
-    /** Gives more than it is asked for. */
+    /** A storage that ignores the size limit. */
     private record Generous(MemoryStorage storage) implements Storage {
         @Override
         public InitialState initialState() {

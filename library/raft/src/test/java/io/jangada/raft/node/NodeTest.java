@@ -64,7 +64,7 @@ final class NodeTest {
         return RaftConfig.builder(1, storage, new Random(1));
     }
 
-    /** Follows 2. */
+    /** Returns a follower of member 2. */
     private Node follower(UnaryOperator<RaftConfig.Builder> options) {
         var members = MemoryStorage.withConfState(ConfState.ofVoters(List.of(1L, 2L)));
         Node node = node(NodeLimits.DEFAULT, options.apply(config(members)

@@ -8,9 +8,9 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * All quorums among five ids, joint ones and empty halves included, against definitions that count: an
- * index is committed if more than half of each half has it, a vote is decided if the answers that are
- * missing cannot change it.
+ * Compares all quorums of five IDs, including joint ones and empty halves, with simple counting. An
+ * index is committed if a majority of each half has it. A vote is decided if the missing answers
+ * cannot change it.
  */
 class QuorumOracleTest {
     private static final int IDS = 5;
@@ -26,7 +26,7 @@ class QuorumOracleTest {
         return set;
     }
 
-    /** More than half of the voters, or of no voters all. */
+    /** Whether more than half of the voters agree; true if there are no voters. */
     private static boolean isMajority(int half, LongPredicate agrees) {
         int count = Integer.bitCount(half);
         int agreed = 0;
@@ -49,7 +49,7 @@ class QuorumOracleTest {
         }
     }
 
-    /** The digits of {@code number} to {@code base}, one for each id. */
+    /** Returns the digit for {@code id} when {@code number} is written in {@code base}. */
     private static int digit(int number, int base, long id) {
         int rest = number;
         for (long i = 1; i < id; i++) {
@@ -96,7 +96,7 @@ class QuorumOracleTest {
         });
     }
 
-    /** All rows of one digit to {@code base} for each id. */
+    /** Returns all ways to assign each ID a digit below {@code base}. */
     private static int[][] table(int base) {
         int count = 1;
         for (int id = 0; id < IDS; id++) {

@@ -28,7 +28,10 @@ final class MemoryStorageTest {
         return new Snapshot(new EntryId(index, index), ConfState.EMPTY, Bytes.EMPTY);
     }
 
-    /** Begins behind entry 3 and goes on to {@code last}; terms are indexes. */
+    /**
+     * Returns a log with a snapshot at 3 and entries up to {@code last}. Each entry's term equals
+     * its index.
+     */
     private static MemoryStorage storage(long last) throws SnapshotOutOfDateException {
         var storage = new MemoryStorage();
         storage.applySnapshot(snapshot(3));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The part of the log in memory that is packed reads as if it were not. */
+/** Packed entries read the same as unpacked ones. */
 final class PackedLogTest {
     private static final EntryType[] TYPES = EntryType.values();
 
@@ -49,7 +49,7 @@ final class PackedLogTest {
         long committed = 0;
         for (int round = 0; round < 200; round++) {
             long last = first - 1 + model.size();
-            // What is not committed may be replaced.
+            // Uncommitted entries may be replaced.
             long from = committed + 1 + (last > committed ? random.nextLong(last - committed) : 0);
             var added = new ArrayList<Entry>();
             for (int i = random.nextInt(60); i >= 0; i--) {

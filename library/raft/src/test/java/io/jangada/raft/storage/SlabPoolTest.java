@@ -20,7 +20,7 @@ final class SlabPoolTest {
             given.add(slab);
             pool.give(slab);
         }
-        pool.give(new Slab(17)); // One that was made for an entry of its own.
+        pool.give(new Slab(17)); // An array that was sized for a single entry.
         pool.give(new Slab(Slab.LARGE_BYTES));
         for (int i = 0; i < 3; i++) {
             assertThat(given).contains(pool.take(1, 0));

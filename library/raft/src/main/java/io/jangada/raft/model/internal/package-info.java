@@ -1,4 +1,4 @@
-/** What the values of the model are built from. It is no part of the API. */
+/** Building blocks of the values in the model. Not part of the API. */
 @NullMarked
 package io.jangada.raft.model.internal;
 
