@@ -16,9 +16,8 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SlabPool;
-import io.jangada.raftnode.apply.RefusalNote;
 import io.jangada.raftnode.gossip.Introductions;
-import io.jangada.raftnode.gossip.RemovalNote;
+import io.jangada.raftnode.gossip.PeerRecovery;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
@@ -31,9 +30,9 @@ import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.membership.AddressFile;
 import io.jangada.raftnode.membership.HostPeers;
-import io.jangada.raftnode.messages.QuestionNote;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
@@ -161,7 +160,7 @@ final class OpenHost {
             made.set(host);
             for (StoredGroup group : wal.groups()) {
                 host.found.add(group.group());
-                if (group.lastIndex() > 0) { // Else it was discarded, or has never heard of its members.
+                if (group.lastIndex() > 0) { // Otherwise it was discarded, or has never heard of its members.
                     host.parts.peers().expect(group.group());
                 }
             }
@@ -249,7 +248,7 @@ final class OpenHost {
         begun.add(group);
         found.remove(group);
         groups.remove(group);
-        introductions.discarded(group);
+        introductions.removeGroup(group);
         parts.peers().discarded(group);
         onWalLoop(group, () -> parts.writer().discard(group));
         parts.snapshots().deleteBefore(group, Long.MAX_VALUE);
@@ -270,8 +269,10 @@ final class OpenHost {
                 "the host of member " + Long.toHexString(memberId) + " is closed");
     }
 
-    /* The directory was used before, and its log is gone: deleted, or damaged and set aside. The next start finds the new log,
-     * and only what is remembered of the loss tells it from a group that begins. */
+    /*
+     * Records a loss if the directory was used before and its log is gone: deleted, or damaged and set aside. Without that record, the
+     * next start would find the new, empty log and take the group for a new one.
+     */
     private void lookForLoss(GroupConfig config) throws IOException {
         boolean isDiscarded = discarded.remove(config.group());
         if (logIsLost || isDiscarded) {
@@ -280,7 +281,7 @@ final class OpenHost {
         boolean isGone = parts.losses().has(config.group())
                 && (isDiscarded || !found.contains(config.group()));
         if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
-            walLoop.executeAndWait(() -> {}); // Behind which the loss is durable.
+            walLoop.executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(parts.memberId())
                     + " has run before, but its log is gone, and group " + config.group()
                     + " has no other member to repair it: restore the member's directories, or"
@@ -320,11 +321,11 @@ final class OpenHost {
         if (node == null) {
             throw new IllegalArgumentException("group " + group + " is not started");
         }
-        return introductions.lowestVersion(node.votingGroup().parts());
+        return introductions.versions().lowest(node.votingGroup().parts());
     }
 
     int version(long member) {
-        return introductions.version(member);
+        return introductions.versions().of(member);
     }
 
     CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience) {
@@ -382,7 +383,7 @@ final class OpenHost {
                     closeAndLog("member's record", record);
                     parts.loops().background().execute(() -> {
                         closeAndLog("network", transport::close);
-                        parts.applyLoop().execute(() -> { // Behind the last call of a state machine.
+                        parts.applyLoop().execute(() -> { // Runs after the last call of a state machine.
                             endLoops();
                             closed.complete(null);
                         });
@@ -425,15 +426,19 @@ final class OpenHost {
         }
     }
 
-    /** Passes messages and notes of the peers to their groups. */
+    /** Passes the network's events and Raft's messages to their groups, and all other messages to the {@link PeerMessageHandler}. */
     private final class Incoming implements NetworkListener {
+        private final PeerMessageHandler handler = new PeerMessageHandler(introductions, questions,
+                groups);
+        private final PeerRecovery recovery = introductions.recovery();
+
         @Override
         public boolean receive(long group, Message message) {
             RunningNode<?> node = groups.get(group);
             if (node == null) {
                 unknownGroups.heard(group, message.from());
             }
-            return node != null && (!introductions.counts(node.votingGroup(), message)
+            return node != null && (!recovery.admits(node.votingGroup(), message)
                     || node.inbox().receive(message));
         }
 
@@ -474,7 +479,10 @@ final class OpenHost {
 
         @Override
         public void removedBy(long peer) {
-            /* It speaks for the groups that it is in; the only one here may have changed its members since. */
+            /*
+             * The peer's refusal applies to the groups that have the peer. If this host has only one group, it always applies: the peer
+             * may have joined after this member's removal.
+             */
             groups.values().stream().filter(
                     node -> begun.size() + discarded.size() == 1
                             || node.votingGroup().parts().members().contains(peer))
@@ -483,22 +491,9 @@ final class OpenHost {
 
         @Override
         public void note(long from, Bytes note, Consumer<Bytes> reply) {
-            Optional<RefusalNote> refusal = RefusalNote.decode(note);
-            Optional<RemovalNote> removal = RemovalNote.decode(note);
-            Optional<QuestionNote> question = QuestionNote.decode(note);
-            if (refusal.isPresent()) {
-                group(refusal.get().group()).ifPresent(node -> node.inbox().refused(refusal.get()));
-            } else if (removal.isPresent()) {
-                group(removal.get().group()).ifPresent(node -> node.removedBy(from));
-            } else if (question.isPresent()) {
-                questions.heard(from, question.get(), reply);
-            } else {
-                introductions.note(from, note, reply);
-            }
-        }
-
-        private Optional<RunningNode<?>> group(long group) {
-            return Optional.ofNullable(groups.get(group));
+            PeerMessage.decode(note).ifPresent(
+                    message -> handler.handle(from, message,
+                            answer -> reply.accept(answer.encode())));
         }
 
         @Override

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.messages.QuestionNote;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RaftHost implements AutoCloseable {
     /** The longest question to another member, and the longest answer. */
-    public static final int QUESTION_BYTES_MAX = QuestionNote.BODY_BYTES_MAX;
+    public static final int QUESTION_BYTES_MAX = PeerMessage.Question.BODY_BYTES_MAX;
 
     private final HostOpening opening;
 

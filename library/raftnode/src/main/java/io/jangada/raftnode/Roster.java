@@ -3,7 +3,8 @@ package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.membership.MemberAddresses;
-import java.nio.ByteBuffer;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,21 +27,18 @@ public record Roster(long clusterId, List<Member> members) {
      * Encodes a magic number with the format's version, the cluster ID, and the members' addresses.
      */
     Bytes encode() {
-        Bytes addresses = MemberAddresses.encode(members);
-        ByteBuffer target = ByteBuffer.allocate(HEAD_BYTES + addresses.size()).putInt(MAGIC)
-                .putLong(clusterId);
-        addresses.copyTo(target);
-        return Bytes.copyOf(target.flip());
+        return new FieldWriter().int32(MAGIC).int64(clusterId)
+                .bytes(MemberAddresses.encode(members)).toBytes();
     }
 
     /** Decodes a member's answer; empty if the format is unknown. */
     public static Optional<Roster> decode(Bytes answer) {
-        ByteBuffer source = answer.asByteBuffer();
-        if (source.remaining() < HEAD_BYTES || source.getInt() != MAGIC) {
+        FieldReader in = new FieldReader(answer);
+        if (answer.size() < HEAD_BYTES || in.int32() != MAGIC) {
             return Optional.empty();
         }
-        long clusterId = source.getLong();
-        List<Member> members = MemberAddresses.decode(Bytes.copyOf(source));
+        long clusterId = in.int64();
+        List<Member> members = MemberAddresses.decode(in.rest());
         return members.isEmpty() ? Optional.empty() : Optional.of(new Roster(clusterId, members));
     }
 }

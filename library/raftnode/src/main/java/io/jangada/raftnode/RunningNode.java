@@ -158,19 +158,20 @@ final class RunningNode<R> {
                 recovered.lastChange(), host.random().nextLong());
         SkippedEntries skipped = new SkippedEntries(config.skippedEntries(), applied.index());
         votingGroup = new VotingGroup(parts,
-                new VotingRight(start, standing, node::step, host.losses(), introductions::doubts),
+                new VotingRight(start, standing, node::step, host.losses(),
+                        introductions.recovery()::knowsMissingRun),
                 new Acknowledgements(config.group(), standing),
                 new Rejoin(parts, node, this::changeMembership));
         gossipGroup = new GossipGroup(votingGroup, this::wasRemoved, skipped);
-        versions = new KnownVersions(() -> introductions.lowestVersion(parts));
+        versions = new KnownVersions(() -> introductions.versions().lowest(parts));
         sessionClock = new SessionClock(config.group(), host.memberId(),
-                limit -> introductions.isClockAhead(parts, limit),
+                limit -> introductions.clocks().isOwnAhead(parts, limit),
                 machine instanceof SessionStateMachine<?> sessions
                         ? sessions.idleMax()
                         : Duration.ZERO);
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
                 || machine instanceof SessionStateMachine<?>;
-        outbox = new Outbox(parts, introductions::isLazy);
+        outbox = new Outbox(parts, introductions.pace()::isLazy);
         LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
                 List.of(proposer.commands(), proposer.changes()));
         StateMachine<R> guarded = new GuardedMachine<>(machine);
@@ -180,11 +181,11 @@ final class RunningNode<R> {
                 parts.timeline());
         applies = new LazyApplies(parts.laziness(), host.memberId(), applier);
         inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, stopped::get);
-        LongPredicate isFull = peer -> introductions.isFull(config.group(), peer);
+        LongPredicate isFull = peer -> introductions.disks().isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
-        applyLag = new ApplyLag(standing, ticker, handOver, introductions::keepsUp);
+        applyLag = new ApplyLag(standing, ticker, handOver, introductions.pace()::keepsUp);
         fullDisks = new FullDisks(parts, handOver, node::step, isFull,
-                introductions::tellNews);
+                introductions::announceChange);
         log = new GroupLog(parts, node, applier, fullDisks, outbox::respond);
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
@@ -194,7 +195,7 @@ final class RunningNode<R> {
                 FirstElection.Core.of(node));
         membership = new Membership(parts, node, ticker,
                 peer -> host.network().isConnected(peer)
-                        && introductions.isWhole(votingGroup, peer),
+                        && introductions.recovery().isIntact(votingGroup, peer),
                 this::changeMembership,
                 this::transferLeadership, stopped::get);
         exporter = new Exporter(parts, this, guarded);
@@ -222,7 +223,7 @@ final class RunningNode<R> {
                 config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
                 recovered.storage().lastIndex());
         started.parts.nodeLoop().execute(started::begin);
-        introductions.groupStarting(started.gossipGroup);
+        introductions.addGroup(started.gossipGroup);
         return started;
     }
 
@@ -347,7 +348,7 @@ final class RunningNode<R> {
 
     private void begin() {
         parts.standing().add(parts.host().instruments().observer(parts.config().group()));
-        votingGroup.votingRight().look();
+        votingGroup.votingRight().checkAnswers();
         ticker.start();
         node.start();
         lookForFirstElection(0);
@@ -378,7 +379,7 @@ final class RunningNode<R> {
     private void lazinessChanged(Introductions introductions) {
         parts.nodeLoop().execute(() -> {
             applies.flush();
-            introductions.tellNews();
+            introductions.announceChange();
         });
     }
 

@@ -10,13 +10,14 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.gossip.Conduct;
-import io.jangada.raftnode.gossip.HostNote;
-import io.jangada.raftnode.host.Groups;
-import io.jangada.raftnode.recovery.Answer;
+import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.protocol.internal.Skips;
 import io.jangada.raftnode.recovery.MemberRecord;
-import io.jangada.raftnode.recovery.Report;
-import io.jangada.raftnode.recovery.Run;
 import io.jangada.raftnode.recovery.VotingRight;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class IntroductionsTest {
     /** A majority has answered; the others have had their time. */
     private static final Duration PATIENCE = Duration
-            .ofMillis(100 * (VotingRight.PATIENCE_TICKS + 1));
+            .ofMillis(100 * (VotingRight.REMAINING_PEERS_WAIT_TICKS + 1));
     private static final Run FIRST = new Run(5, 51);
     private static final Run COPY = new Run(5, 52);
 
@@ -45,7 +46,7 @@ class IntroductionsTest {
 
     /** Takes all there is, answers nothing, and keeps what hosts say of themselves. */
     static final class Listener implements NetworkListener {
-        private final List<HostNote> notes = new ArrayList<>();
+        private final List<PeerMessage> messages = new ArrayList<>();
 
         @Override
         public boolean receive(long group, Message message) {
@@ -62,7 +63,7 @@ class IntroductionsTest {
 
         @Override
         public void note(long from, Bytes note, Consumer<Bytes> reply) {
-            notes.add(HostNote.decode(note).orElseThrow());
+            messages.add(PeerMessage.decode(note).orElseThrow());
         }
     }
 
@@ -77,25 +78,25 @@ class IntroductionsTest {
         cluster.loops.runFor(span);
     }
 
-    private static Bytes introduction(Run self, Run follows, Groups asks,
+    private static Bytes introduction(Run self, Run follows, GroupSet asks,
             Map<Long, EntryId> durable) {
-        return new HostNote.Introduction(
+        return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()),
-                List.of(), 1, Groups.NONE, new Conduct(0, Map.of(), Set.of()), true, false)
+                List.of(), 1, GroupSet.NONE, 0, Skips.NONE, true, false)
                 .encode();
     }
 
     private static Bytes reply(Run known, boolean isAlive, long group) {
-        return new HostNote.Reply(new Answer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of())).encode();
+        return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
+                Set.of(), Map.of()).encode();
     }
 
-    private Answer ask(Run self, Run follows) {
-        listener.notes.clear();
-        two.sendNote(1, introduction(self, follows, Groups.of(Set.of(1L)), Map.of()));
+    private RecoveryAnswer ask(Run self, Run follows) {
+        listener.messages.clear();
+        two.sendNote(1, introduction(self, follows, GroupSet.of(Set.of(1L)), Map.of()));
         run(Duration.ofMillis(50));
-        return listener.notes.stream().filter(HostNote.Reply.class::isInstance)
-                .map(note -> ((HostNote.Reply) note).answer()).findFirst().orElseThrow();
+        return listener.messages.stream().filter(RecoveryAnswer.class::isInstance)
+                .map(RecoveryAnswer.class::cast).findFirst().orElseThrow();
     }
 
     private void answer(Run known, boolean isAlive) {
@@ -104,7 +105,7 @@ class IntroductionsTest {
     }
 
     private Report lastReport() {
-        return ((HostNote.Introduction) listener.notes.getLast()).report();
+        return ((Introduction) listener.messages.getLast()).report();
     }
 
     /** Else a copy from the earlier run could come back unnoticed, although this run has voted. */
@@ -125,24 +126,24 @@ class IntroductionsTest {
     void ofTwoRunsThatFollowTheSameOneTheFirstIsAccepted() {
         ask(FIRST, Run.NONE);
         Run one = new Run(6, 61);
-        two.sendNote(1, introduction(one, FIRST, Groups.NONE, Map.of()));
+        two.sendNote(1, introduction(one, FIRST, GroupSet.NONE, Map.of()));
         assertThat(ask(new Run(6, 62), FIRST).known()).isEqualTo(one);
     }
 
     @Test
     void itAsksUntilItIsAnswered() {
-        assertThat(listener.notes).isNotEmpty().allSatisfy(note -> assertThat(note)
-                .isInstanceOfSatisfying(HostNote.Introduction.class,
+        assertThat(listener.messages).isNotEmpty().allSatisfy(message -> assertThat(message)
+                .isInstanceOfSatisfying(Introduction.class,
                         introduction -> assertThat(introduction.report().asks().named())
                                 .containsExactly(1L)));
         answer(Run.NONE, false);
-        listener.notes.clear();
+        listener.messages.clear();
         run(Duration.ofSeconds(2));
-        assertThat(listener.notes).isNotEmpty().hasSizeLessThan(4)
-                .allSatisfy(note -> assertThat(note)
-                        .isInstanceOfSatisfying(HostNote.Introduction.class,
+        assertThat(listener.messages).isNotEmpty().hasSizeLessThan(4)
+                .allSatisfy(message -> assertThat(message)
+                        .isInstanceOfSatisfying(Introduction.class,
                                 introduction -> assertThat(introduction.report().asks())
-                                        .isEqualTo(Groups.NONE)));
+                                        .isEqualTo(GroupSet.NONE)));
     }
 
     /** Found by the simulator's seed 325: what a member confirms counts when it may vote, and no sooner. */
@@ -162,13 +163,13 @@ class IntroductionsTest {
         five.loops.runFor(Duration.ofMillis(500));
         peers[0].sendNote(1, nothing);
         five.loops.runFor(Duration.ofSeconds(2));
-        assertThat(heard[0].notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
+        assertThat(heard[0].messages).last().isInstanceOfSatisfying(Introduction.class,
                 note -> assertThat(note.report().votes(1)).isFalse());
 
         peers[1].sendNote(1, nothing);
         five.loops.runFor(PATIENCE);
         for (Listener one : heard) {
-            assertThat(one.notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
+            assertThat(one.messages).last().isInstanceOfSatisfying(Introduction.class,
                     note -> assertThat(note.report().votes(1)).isTrue());
         }
     }
@@ -177,22 +178,23 @@ class IntroductionsTest {
     void aGroupThatIsStartedAsksForItselfAlone() throws Exception {
         answer(Run.NONE, false);
         run(PATIENCE);
-        listener.notes.clear();
+        listener.messages.clear();
         cluster.startGroup(1, 2, GroupStart.NEW);
         run(Duration.ofMillis(500));
-        assertThat(listener.notes).hasSizeGreaterThan(4).allSatisfy(note -> assertThat(note)
-                .isInstanceOfSatisfying(HostNote.Introduction.class, introduction -> {
-                    assertThat(introduction.report().asks().named()).containsExactly(2L);
-                    assertThat(introduction.report().votes(1)).isTrue();
-                    assertThat(introduction.report().votes(2)).isFalse();
-                }));
+        assertThat(listener.messages).hasSizeGreaterThan(4)
+                .allSatisfy(message -> assertThat(message)
+                        .isInstanceOfSatisfying(Introduction.class, introduction -> {
+                            assertThat(introduction.report().asks().named()).containsExactly(2L);
+                            assertThat(introduction.report().votes(1)).isTrue();
+                            assertThat(introduction.report().votes(2)).isFalse();
+                        }));
         answer(Run.NONE, false); // About group 1 only.
-        listener.notes.clear();
+        listener.messages.clear();
         run(Duration.ofMillis(500));
-        assertThat(listener.notes).hasSizeGreaterThan(4);
+        assertThat(listener.messages).hasSizeGreaterThan(4);
         two.sendNote(1, reply(Run.NONE, false, 2));
         run(PATIENCE);
-        assertThat(listener.notes).last().isInstanceOfSatisfying(HostNote.Introduction.class,
+        assertThat(listener.messages).last().isInstanceOfSatisfying(Introduction.class,
                 introduction -> assertThat(introduction.report().votes(2)).isTrue());
     }
 
@@ -213,9 +215,9 @@ class IntroductionsTest {
     @Test
     void whatWasWrittenDownOfAPeersLogsStaysWhileThePeerAsks() throws Exception {
         EntryId said = new EntryId(3, 50);
-        introduce(FIRST, Groups.NONE, said);
+        introduce(FIRST, GroupSet.NONE, said);
         run(Duration.ofSeconds(11));
-        introduce(new Run(6, 61), Groups.of(Set.of(1L)), new EntryId(3, 10));
+        introduce(new Run(6, 61), GroupSet.of(Set.of(1L)), new EntryId(3, 10));
         run(Duration.ofSeconds(11));
         cluster.crash(1);
         cluster.start(1, GroupStart.NEW);
@@ -223,7 +225,7 @@ class IntroductionsTest {
         assertThat(ask(new Run(7, 71), FIRST).promises()).containsEntry(1L, said);
     }
 
-    private void introduce(Run self, Groups asks, EntryId durable) {
+    private void introduce(Run self, GroupSet asks, EntryId durable) {
         two.sendNote(1, introduction(self, FIRST, asks, Map.of(1L, durable)));
         run(Duration.ofMillis(50));
     }
@@ -238,7 +240,7 @@ class IntroductionsTest {
             }));
             peer.start(heard);
             to.loops.runFor(Duration.ofMillis(1));
-            peer.sendNote(member, introduction(FIRST, Run.NONE, Groups.NONE, Map.of()));
+            peer.sendNote(member, introduction(FIRST, Run.NONE, GroupSet.NONE, Map.of()));
             to.loops.runFor(Duration.ofMillis(1));
             if (id < first + count - 1) {
                 peer.close();
@@ -249,7 +251,7 @@ class IntroductionsTest {
     }
 
     private static Run known(Listener peer) {
-        return ((HostNote.Introduction) peer.notes.getLast()).report().known();
+        return ((Introduction) peer.messages.getLast()).report().known();
     }
 
     @Test
@@ -280,11 +282,11 @@ class IntroductionsTest {
     @Test
     void aCopyIsToldAsLongAsTheOriginalIsHeard() {
         ask(FIRST, Run.NONE);
-        Answer atOnce = ask(COPY, Run.NONE);
+        RecoveryAnswer atOnce = ask(COPY, Run.NONE);
         assertThat(atOnce.known()).isEqualTo(FIRST);
         assertThat(atOnce.isAlive()).isTrue();
         run(Duration.ofSeconds(4));
-        Answer later = ask(COPY, Run.NONE);
+        RecoveryAnswer later = ask(COPY, Run.NONE);
         assertThat(later.known()).isEqualTo(FIRST);
         assertThat(later.isAlive()).isFalse();
     }
@@ -305,10 +307,10 @@ class IntroductionsTest {
     void aRunThatIsNotRememberedMeansLostData() {
         answer(COPY, false);
         assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
-        listener.notes.clear();
+        listener.messages.clear();
         run(Duration.ofSeconds(2));
-        assertThat(listener.notes).isNotEmpty().last()
-                .isInstanceOfSatisfying(HostNote.Introduction.class,
+        assertThat(listener.messages).isNotEmpty().last()
+                .isInstanceOfSatisfying(Introduction.class,
                         introduction -> assertThat(introduction.report().losses()).containsKey(1L));
     }
 }

@@ -67,7 +67,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
 
     @Override
     public void putIntoForce(EntryId id, ConfChange change, EntryApplier.ConfChangeDone inForce) {
-        votingGroup.changing(ConfChangeEntries.plain(change));
+        votingGroup.beforeChange(ConfChangeEntries.plain(change));
         parts.nodeLoop().execute(() -> changeCore(id, change, inForce));
     }
 
@@ -80,7 +80,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
                         parts.standing().confState(id.index(), result);
-                        votingGroup.votingRight().look();
+                        votingGroup.votingRight().checkAnswers();
                         parts.applyLoop().execute(() -> inForce.inForce(result));
                     } else {
                         parts.failed().accept(failure);
@@ -98,7 +98,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
          * be gone by then, although the present voters have a quorum. */
         parts.host().writer().forceCommits();
         ConfChange plain = ConfChangeEntries.plain(change);
-        votingGroup.changed(plain);
+        votingGroup.afterChange(plain);
         parts.peers().changed(result, MemberAddresses.decode(plain.context()), parts.standing());
         parts.standing().tell(one -> one.membershipChanged(result, Optional.of(plain)));
     }

@@ -11,6 +11,8 @@ import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
+import io.jangada.raftnode.protocol.internal.RefusalReason;
 import java.util.List;
 
 /** The results of changes of membership that were not made. Immutable. */
@@ -28,7 +30,7 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
 
     /**
      * Reports the changes of membership that the core refuses on a leader. The core reports such a
-     * refusal only to its tracer. If another member proposed the change, it gets a note. Called by
+     * refusal only to its tracer. If another member proposed the change, it gets a message. Called by
      * the node loop.
      *
      * @param parts the group
@@ -59,10 +61,10 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
                 changes.end(envelope.sequence(),
                         new MembershipResult.Invalid(mayRetry, explain(refusal)));
             } else {
-                RefusalNote note = new RefusalNote(parts.config().group(), mayRetry
-                        ? RefusalNote.Reason.CHANGE_PENDING
-                        : RefusalNote.Reason.CHANGE_IMPOSSIBLE, List.of(envelope.sequence()));
-                parts.host().network().sendNote(envelope.proposer(), note.encode());
+                ProposalsRefused message = new ProposalsRefused(parts.config().group(), mayRetry
+                        ? RefusalReason.CHANGE_PENDING
+                        : RefusalReason.CHANGE_IMPOSSIBLE, List.of(envelope.sequence()));
+                parts.host().network().sendNote(envelope.proposer(), message.encode());
             }
         }
 

@@ -10,6 +10,8 @@ import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
+import io.jangada.raftnode.protocol.internal.RefusalReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +49,8 @@ public record Forwarded(long group, long member, Network network, Executor loop,
         List<Entry> remaining = byKind.getOrDefault(false, List.of());
         tellRefused(proposed.from(), byKind.getOrDefault(true, List.of()),
                 why == DropReason.DISK_FULL
-                        ? RefusalNote.Reason.DISK_FULL
-                        : RefusalNote.Reason.TRANSFER_IN_PROGRESS);
+                        ? RefusalReason.DISK_FULL
+                        : RefusalReason.TRANSFER_IN_PROGRESS);
         return remaining.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Message.Propose(proposed.from(), proposed.to(), remaining));
@@ -58,19 +60,19 @@ public record Forwarded(long group, long member, Network network, Executor loop,
     public void dropped(Message.Propose proposed, DropReason reason) {
         if (reason != DropReason.MALFORMED) { // No member sends malformed proposals.
             tellRefused(proposed.from(), proposed.entries(), switch (reason) {
-                case TRANSFER_IN_PROGRESS -> RefusalNote.Reason.TRANSFER_IN_PROGRESS;
-                case UNCOMMITTED_LIMIT -> RefusalNote.Reason.UNCOMMITTED_LIMIT;
-                default -> RefusalNote.Reason.NO_LEADER;
+                case TRANSFER_IN_PROGRESS -> RefusalReason.TRANSFER_IN_PROGRESS;
+                case UNCOMMITTED_LIMIT -> RefusalReason.UNCOMMITTED_LIMIT;
+                default -> RefusalReason.NO_LEADER;
             });
         }
     }
 
-    private void tellRefused(long proposer, List<Entry> entries, RefusalNote.Reason reason) {
+    private void tellRefused(long proposer, List<Entry> entries, RefusalReason reason) {
         List<Long> refused = entries.stream().flatMap(entry -> envelope(entry).stream())
                 .filter(one -> one.proposer() == proposer).map(Envelope::sequence).toList();
-        for (int at = 0; at < refused.size(); at += RefusalNote.SEQUENCES_MAX) {
-            tell(proposer, new RefusalNote(group, reason, refused.subList(at,
-                    Math.min(refused.size(), at + RefusalNote.SEQUENCES_MAX))));
+        for (int at = 0; at < refused.size(); at += ProposalsRefused.SEQUENCES_MAX) {
+            tell(proposer, new ProposalsRefused(group, reason, refused.subList(at,
+                    Math.min(refused.size(), at + ProposalsRefused.SEQUENCES_MAX))));
         }
     }
 
@@ -78,11 +80,11 @@ public record Forwarded(long group, long member, Network network, Executor loop,
      * The proposer may be this member: if another member has lost leadership to this one, it sends
      * forwarded proposals back.
      */
-    private void tell(long proposer, RefusalNote note) {
+    private void tell(long proposer, ProposalsRefused refusal) {
         if (proposer == member) {
-            loop.execute(() -> refused(note));
+            loop.execute(() -> refused(refusal));
         } else {
-            network.sendNote(proposer, note.encode());
+            network.sendNote(proposer, refusal.encode());
         }
     }
 
@@ -97,9 +99,9 @@ public record Forwarded(long group, long member, Network network, Executor loop,
     }
 
     /** Ends proposals of this member that the leader has refused. */
-    public void refused(RefusalNote note) {
-        for (long sequence : note.sequences()) {
-            switch (note.reason()) {
+    public void refused(ProposalsRefused refusal) {
+        for (long sequence : refusal.sequences()) {
+            switch (refusal.reason()) {
                 case DISK_FULL -> proposals.refuse(sequence, DropReason.DISK_FULL);
                 case CHANGE_PENDING -> changes.end(sequence, new MembershipResult.Invalid(true,
                         "an earlier change is still in progress on the leader"));

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * What {@link Introductions} needs of a group. Immutable.
+ * The parts of one group that introductions report on. Immutable.
  *
  * @param voting the group's recovery
- * @param wasRemoved whether a peer that has some of the group's log was removed: see {@link RemovedPeers}; any thread
+ * @param wasRemoved finds out with a linearizable read whether a peer was removed: see {@link PeerRemovals}; any thread
  * @param skipped the entries that the state machine does not get
  */
 public record GossipGroup(VotingGroup voting, LongFunction<CompletableFuture<Boolean>> wasRemoved,

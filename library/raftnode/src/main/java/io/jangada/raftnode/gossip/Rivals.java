@@ -14,14 +14,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Stops a group, or warns, if other members have begun a group of the same number: each would acknowledge writes. Belongs to the node loop. */
+/**
+ * Handles a rival: a group with the same number that other members have begun separately. Both groups would acknowledge writes, so this
+ * member stops its group or logs an error. Belongs to the node loop.
+ */
 final class Rivals {
     private static final Logger LOGGER = System.getLogger(Rivals.class.getName());
 
-    /** The groups that this member has warned of. */
+    /** The groups whose rival this member has logged. */
     private final Set<Long> warned = new TreeSet<>();
 
-    /** {@code peer} says that {@code group} has begun without this member. A member that has not voted or heard a leader yet gives up. */
+    /**
+     * Handles the claim of {@code peer} that {@code group} has begun without this member. Stops the group if it is still in its initial
+     * state here.
+     */
     static void begunWithout(GroupParts group, long peer) {
         if (group.durable().equals(GroupParts.BOOTSTRAP)) {
             group.failed().accept(
@@ -29,7 +35,7 @@ final class Rivals {
         }
     }
 
-    /** This member is on its own in {@code group}, and hears {@code leader}, which listens at {@code addresses}. */
+    /** Handles a message from {@code leader}, which listens at {@code addresses}, while this member is on its own in {@code group}. */
     void heardLeader(VotingGroup group, long leader, List<HostPort> addresses) {
         GroupParts parts = group.parts();
         if (group.votingRight().state() == VotingRight.State.LEFT_BEHIND) {

@@ -9,30 +9,29 @@ import java.util.TreeSet;
 
 /**
  * The entries of a group that this member does not give to its state machine, because the state machine cannot apply them. All members must
- * skip the same entries, or their states differ. So members tell each other which entries they have skipped, and the minority stops.
+ * skip the same entries, or their states differ. So members tell each other which entries they have skipped, and the minority stops. In a
+ * tie, the members that skipped stop.
  *
- * <p>Thread-safe: the apply loop writes what it has done, any thread reads it, and the node loop owns what peers have said.
+ * <p>Thread-safe: the apply loop publishes its progress in volatile fields, and the node loop owns the sets of peers.
  */
 public final class SkippedEntries {
     private final Set<EntryId> toSkip;
-    /** Peers that have applied what this member has skipped. */
+    /** The peers that have applied an entry that this member has skipped. */
     private final Set<Long> appliers = new HashSet<>();
-    /** Peers that have skipped what this member has applied. */
+    /** The peers that have skipped an entry that this member has applied. */
     private final Set<Long> skippers = new HashSet<>();
     /* Written by the apply loop, read by any thread. */
     private volatile Set<EntryId> skipped = Set.of();
     private volatile long appliedFrom;
     private volatile long appliedTo;
 
-    /** @param applied the index up to which the state was complete at the start */
+    /** @param applied the state machine's applied index when the group starts */
     public SkippedEntries(Set<EntryId> toSkip, long applied) {
         this.toSkip = Set.copyOf(toSkip);
         restored(applied);
     }
 
-    // The apply loop.
-
-    /** Whether to skip the entry {@code id}, which is about to be applied. */
+    /** Returns whether to skip the next entry, {@code id}, and records it if so. Apply loop. */
     public boolean skips(EntryId id) {
         if (toSkip.isEmpty() || !toSkip.contains(id)) {
             return false;
@@ -43,45 +42,42 @@ public final class SkippedEntries {
         return true;
     }
 
-    /** All entries up to {@code index} are applied or skipped. */
+    /** Records that all entries up to {@code index} are applied or skipped. Apply loop. */
     public void appliedTo(long index) {
         appliedTo = index;
     }
 
-    /** A snapshot has brought the state up to {@code index}: what it includes is not this member's decision. */
+    /** Records that a snapshot has replaced the state up to {@code index}. Those entries no longer count as applied here. Apply loop. */
     public void restored(long index) {
         appliedFrom = index;
         appliedTo = index;
     }
 
-    // Any thread.
-
+    /** The entries that this member has skipped since it started. Any thread. */
     Set<EntryId> skipped() {
         return skipped;
     }
 
-    /** Whether this member has applied one of {@code others}. */
-    boolean hasApplied(Set<EntryId> others) {
+    /** Whether this member has applied one of {@code others} since it started or last restored a snapshot. Any thread. */
+    boolean hasAppliedAny(Set<EntryId> others) {
         Set<EntryId> own = skipped;
         return others.stream().anyMatch(id -> id.index() > appliedFrom && id.index() <= appliedTo
                 && !own.contains(id));
     }
 
-    // The node loop.
-
     /**
-     * Takes what {@code peer} says.
+     * Compares the skipped entries of {@code peer} with this member's. Node loop.
      *
-     * @param isDisputed whether the peer has applied what this member has skipped
+     * @param isDisputed whether the peer has applied an entry that this member has skipped
      * @param others the entries that the peer has skipped
      * @param members how many members the group has
      * @return why this member must stop; empty if it need not
      */
-    Optional<String> heard(long peer, boolean isDisputed, Set<EntryId> others, int members) {
+    Optional<String> compare(long peer, boolean isDisputed, Set<EntryId> others, int members) {
         if (isDisputed && !skipped.isEmpty()) {
             appliers.add(peer);
         }
-        if (hasApplied(others)) {
+        if (hasAppliedAny(others)) {
             skippers.add(peer);
         }
         if (appliers.size() * 2 >= members) {
@@ -94,7 +90,7 @@ public final class SkippedEntries {
                 : Optional.empty();
     }
 
-    /** Whether {@code peer} has decided otherwise than this member. */
+    /** Whether one of {@code peer} and this member has skipped an entry that the other has applied. Node loop. */
     boolean differs(long peer) {
         return appliers.contains(peer) || skippers.contains(peer);
     }

@@ -1,6 +1,7 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * What hosts tell each other beside their groups' messages: addresses, versions, clocks, full disks, skipped entries and removals. The same
- * notes carry the reports and answers of {@code recovery}.
+ * The introductions in which members tell each other their state. {@code Introductions} sends and receives them, and lists the class for
+ * each subject in them.
  */
 @NullMarked
 package io.jangada.raftnode.gossip;

@@ -6,8 +6,8 @@ public interface Losses {
     /** Whether this member has lost data of the group. */
     boolean has(long group);
 
-    /** Whether the loss is the whole directory's: then a group that starts later has lost data, too. */
-    boolean isOfAllGroups();
+    /** Whether the loss affects the whole directory. A group that starts later has then lost data too. */
+    boolean coversAllGroups();
 
     /** Records a loss of data in the group, ahead of all later writes to the log. */
     void add(long group);

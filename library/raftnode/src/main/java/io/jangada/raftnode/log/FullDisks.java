@@ -3,7 +3,7 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
-import io.jangada.raftnode.gossip.HostNote;
+import io.jangada.raftnode.gossip.PeerDisks;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.membership.Standing;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how a group works while disks are full. The members tell each other about their disks:
- * see {@link HostNote}.
+ * see {@link PeerDisks}.
  *
  * <p>If the members with room can commit without the others, one of them leads, and the others get
  * no entries: they keep their remaining room for votes. Otherwise the leader refuses commands, and

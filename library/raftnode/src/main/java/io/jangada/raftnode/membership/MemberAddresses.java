@@ -4,10 +4,9 @@ package io.jangada.raftnode.membership;
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import java.util.Collection;
 import java.util.List;
 
@@ -21,8 +20,8 @@ import java.util.List;
 public final class MemberAddresses {
     private static final int MAGIC = 0x4a4d4101;
     private static final int MAGIC_WITH_NOTE = 0x4a4d4102;
-    /** The smallest size of a member. */
-    private static final int MEMBER_BYTES_MIN = Long.BYTES + Integer.BYTES;
+    /** Only the size of the data limits the members and their addresses. */
+    private static final int COUNT_MAX = Integer.MAX_VALUE;
 
     private MemberAddresses() {}
 
@@ -31,25 +30,10 @@ public final class MemberAddresses {
     }
 
     public static Bytes encode(Collection<Member> members, Bytes note) {
-        int size = 2 * Integer.BYTES + note.size();
-        for (Member member : members) {
-            size += MEMBER_BYTES_MIN;
-            for (HostPort address : member.addresses()) {
-                size += 2 * Integer.BYTES
-                        + address.host().getBytes(StandardCharsets.UTF_8).length;
-            }
-        }
-        ByteBuffer target = ByteBuffer.allocate(size)
-                .putInt(note.isEmpty() ? MAGIC : MAGIC_WITH_NOTE).putInt(members.size());
-        for (Member member : members) {
-            target.putLong(member.id()).putInt(member.addresses().size());
-            for (HostPort address : member.addresses()) {
-                byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
-                target.putInt(host.length).put(host).putInt(address.port());
-            }
-        }
-        note.copyTo(target);
-        return Bytes.copyOf(target.flip());
+        FieldWriter out = new FieldWriter().int32(note.isEmpty() ? MAGIC : MAGIC_WITH_NOTE);
+        out.list(members, member -> out.int64(member.id()).list(member.addresses(),
+                address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port())));
+        return out.bytes(note).toBytes();
     }
 
     /**
@@ -70,43 +54,23 @@ public final class MemberAddresses {
     }
 
     private static Content read(Bytes data) {
-        ByteBuffer source = data.asByteBuffer();
-        int magic = source.remaining() < 2 * Integer.BYTES ? 0 : source.getInt();
+        FieldReader in = new FieldReader(data);
+        int magic = data.size() < Integer.BYTES ? 0 : in.int32();
         if (magic != MAGIC && magic != MAGIC_WITH_NOTE) {
             return Content.NONE;
         }
         try {
-            int count = count(source, MEMBER_BYTES_MIN);
-            List<Member> members = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                members.add(new Member(source.getLong(), addresses(source)));
-            }
-            return source.hasRemaining() == (magic == MAGIC)
-                    ? Content.NONE
-                    : new Content(members, Bytes.copyOf(source));
-        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            List<Member> members = in.list(COUNT_MAX, () -> readMember(in));
+            return in.hasMore() == (magic == MAGIC_WITH_NOTE)
+                    ? new Content(members, in.rest())
+                    : Content.NONE;
+        } catch (IllegalArgumentException | MalformedFieldException malformed) {
             return Content.NONE;
         }
     }
 
-    private static List<HostPort> addresses(ByteBuffer source) {
-        int count = count(source, 2 * Integer.BYTES);
-        List<HostPort> addresses = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            byte[] host = new byte[count(source, 1)];
-            source.get(host);
-            addresses.add(new HostPort(new String(host, StandardCharsets.UTF_8),
-                    source.getInt()));
-        }
-        return addresses;
-    }
-
-    private static int count(ByteBuffer source, int bytesEach) {
-        int count = source.getInt();
-        if (count < 0 || count > source.remaining() / bytesEach) {
-            throw new IllegalArgumentException("count is " + count + " with "
-                    + source.remaining() + " bytes left");
-        }
-        return count;
+    private static Member readMember(FieldReader in) {
+        return new Member(in.int64(),
+                in.list(COUNT_MAX, () -> new HostPort(in.sizedBytes().toUtf8(), in.int32())));
     }
 }

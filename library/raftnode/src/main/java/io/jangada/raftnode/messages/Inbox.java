@@ -14,10 +14,10 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
 import io.jangada.raftnode.apply.LostProposals;
-import io.jangada.raftnode.apply.RefusalNote;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.FirstElection;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.recovery.VotingGroup;
 import java.io.IOException;
 import java.util.Optional;
@@ -91,8 +91,8 @@ public final class Inbox {
     }
 
     /** Ends proposals of this member that the leader has refused. */
-    public void refused(RefusalNote note) {
-        parts.nodeLoop().execute(() -> forwarded.refused(note));
+    public void refused(ProposalsRefused refusal) {
+        parts.nodeLoop().execute(() -> forwarded.refused(refusal));
     }
 
     /** Tells the core that {@code peer} is unreachable. */

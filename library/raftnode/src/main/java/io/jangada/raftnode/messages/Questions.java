@@ -9,6 +9,7 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 public final class Questions {
     /** The greatest number of open questions; further ones are refused. */
     public static final int OPEN_MAX = 65_536;
-    private static final long LOOK_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long TIMEOUT_CHECK_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Network network;
     private final EventLoop timer;
@@ -35,7 +36,7 @@ public final class Questions {
      * Whether {@link #endLate} is scheduled. One timer serves all questions, even if most are
      * answered long before their timeout.
      */
-    private final AtomicBoolean looks = new AtomicBoolean();
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
     /** Written once by {@link #close}; read by all. */
     private volatile boolean closed;
     /** Written by {@link #answerWith}, read by the event loops. */
@@ -63,9 +64,9 @@ public final class Questions {
 
     /** Asks {@code peer}: see {@code RaftHost.ask}. */
     public CompletableFuture<AskResult> ask(long peer, Bytes question, Duration patience) {
-        if (question.size() > QuestionNote.BODY_BYTES_MAX) {
+        if (question.size() > PeerMessage.Question.BODY_BYTES_MAX) {
             throw new IllegalArgumentException("a question of " + question.size()
-                    + " bytes, above " + QuestionNote.BODY_BYTES_MAX);
+                    + " bytes, above " + PeerMessage.Question.BODY_BYTES_MAX);
         }
         if (open.size() >= OPEN_MAX || !network.isConnected(peer)) {
             return CompletableFuture.completedFuture(new AskResult.Refused());
@@ -78,21 +79,21 @@ public final class Questions {
             end(number, new AskResult.Refused());
             return future;
         }
-        network.sendNote(peer, new QuestionNote(false, number, question).encode());
-        lookLater();
+        network.sendNote(peer, new PeerMessage.Question(number, question).encode());
+        scheduleTimeoutCheck();
         return future;
     }
 
-    private void lookLater() {
-        if (looks.compareAndSet(false, true)) {
-            timer.schedule(this::endLate, LOOK_NANOS);
+    private void scheduleTimeoutCheck() {
+        if (isCheckScheduled.compareAndSet(false, true)) {
+            timer.schedule(this::endLate, TIMEOUT_CHECK_NANOS);
         }
     }
 
     private void endLate() {
         // Reset this first: a question that arrives now is either seen below or schedules its own
         // check.
-        looks.set(false);
+        isCheckScheduled.set(false);
         long now = clock.nanos();
         open.forEach((number, asked) -> {
             if (now - asked.deadlineNanos() >= 0) {
@@ -100,20 +101,21 @@ public final class Questions {
             }
         });
         if (!open.isEmpty()) {
-            lookLater();
+            scheduleTimeoutCheck();
         }
     }
 
-    /** Handles a question or an answer from {@code from}. Called on an event loop. */
-    public void heard(long from, QuestionNote note, Consumer<Bytes> reply) {
-        if (!note.isAnswer()) {
-            Interrupts.clearAfter(() -> answerer.answer(from, note.body(), answer -> reply
-                    .accept(new QuestionNote(true, note.number(), answer).encode())));
-            return;
-        }
-        Open asked = open.get(note.number());
+    /** Passes a peer's question to the application. Called on an event loop. */
+    public void receive(long from, PeerMessage.Question question, Consumer<PeerMessage> reply) {
+        Interrupts.clearAfter(() -> answerer.answer(from, question.body(),
+                body -> reply.accept(new PeerMessage.Answer(question.number(), body))));
+    }
+
+    /** Ends the question that {@code answer} names, if it is open and went to {@code from}. Called on an event loop. */
+    public void receive(long from, PeerMessage.Answer answer) {
+        Open asked = open.get(answer.number());
         if (asked != null && asked.peer() == from) {
-            end(note.number(), new AskResult.Answered(note.body()));
+            end(answer.number(), new AskResult.Answered(answer.body()));
         }
     }
 

@@ -5,19 +5,21 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.Report;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which acknowledgements of entries and heartbeats count in a group. Those of a voter do not count while it asks, or has lost data: it may
- * have promised a later leader not to give them. Thread-safe: concurrent maps.
+ * Decides which acknowledgements of entries and heartbeats count in a group. A voter's acknowledgements do not count while it checks for
+ * lost data, or recovers. It may have voted in a later term and lost that vote, and must not help an earlier leader. Thread-safe:
+ * concurrent maps.
  */
 public final class Acknowledgements {
     private final long group;
     private final Standing standing;
-    /** By peer, the highest term and index that it has promised since {@link #take}. */
+    /** By peer, the highest term and index in its votes and acknowledgements since {@link #takePromise}. */
     private final Map<Long, EntryId> promised = new ConcurrentHashMap<>();
-    /** By peer, the token of the last loss that a change has ended. */
+    /** By peer, the token of the last loss from which it has recovered. */
     private final Map<Long, Long> promotions = new ConcurrentHashMap<>();
 
     public Acknowledgements(long group, Standing standing) {
@@ -25,14 +27,17 @@ public final class Acknowledgements {
         this.standing = standing;
     }
 
-    /** Whether {@code message} counts, after its sender's {@code last} report. A message that acknowledges nothing always does. */
+    /**
+     * Returns whether {@code message} counts, given its sender's {@code last} report. Only acknowledgements can fail to count. If the
+     * message counts and is a vote or acknowledges entries, records it as a promise.
+     */
     public boolean counts(Message message, Report last) {
         long peer = message.from();
         if (message instanceof Message.AppendResponse
                 || message instanceof Message.HeartbeatResponse) {
             ConfState conf = standing.confState();
             boolean isVoter = conf.voters().contains(peer) || conf.votersOutgoing().contains(peer);
-            if (isVoter && !isWhole(peer, last)) {
+            if (isVoter && !isIntact(peer, last)) {
                 return false;
             }
         }
@@ -45,21 +50,23 @@ public final class Acknowledgements {
         return true;
     }
 
-    /** Whether {@code peer} has lost nothing, or has recovered. It may not know of its recovery yet. */
-    public boolean isWhole(long peer, Report last) {
+    /**
+     * Whether {@code peer} has checked that it lost no data, or has recovered. This member may learn of the recovery before the peer does.
+     */
+    public boolean isIntact(long peer, Report last) {
         Report.Loss loss = last.losses().get(group);
         return loss == null
                 ? last.votes(group)
                 : Long.valueOf(loss.token()).equals(promotions.get(peer));
     }
 
-    /** A change is about to be in force that ends the recovery of {@code peer} from the loss {@code token}. */
+    /** Records that {@code peer} has recovered from the loss {@code token}. Called just before its promotion takes effect. */
     void promoted(long peer, long token) {
         promotions.put(peer, token);
     }
 
-    /** Takes what {@code peer} has promised since the last call; {@link EntryId#ZERO} if nothing. */
-    EntryId take(long peer) {
+    /** Returns and clears the highest promise of {@code peer}; {@link EntryId#ZERO} if it made none since the last call. */
+    EntryId takePromise(long peer) {
         EntryId taken = promised.remove(peer);
         return taken == null ? EntryId.ZERO : taken;
     }

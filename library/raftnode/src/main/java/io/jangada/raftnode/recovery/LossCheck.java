@@ -3,8 +3,10 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.host.Fields;
-import io.jangada.raftnode.host.Groups;
+import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,31 +19,32 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds out whether this member has lost data: it sends each peer a {@link Report}, and compares the {@link Answer} with the directory.
+ * Finds out whether this member has lost data. It makes a {@link Report} for each peer, and compares the peer's {@link RecoveryAnswer}
+ * with the data directory.
  *
  * <pre>
- * the run that the peer knows     this member
- * the present one                 takes the answer: see VotingRight
- * another one that it remembers   says that it follows that run; the peer then records the present one
- * an unknown one that is alive    waits; after 6 s it stops, since it is the second process of one member
- * an unknown one                  has lost data in all groups; it records that, and so remembers the run
+ * the run that the peer has recorded   this member
+ * the current run                      passes the answer to each group's VotingRight
+ * an earlier run of this directory     reports that it follows that run; the peer then records the current run
+ * an unknown run that is still alive   waits, and stops after 6 s: it is a second process with the same ID
+ * any other unknown run                records a loss in all groups, and then follows that run
  * </pre>
  *
- * <p>Belongs to the node loop, but for what says otherwise.
+ * <p>Belongs to the node loop, unless a method says otherwise.
  */
 public final class LossCheck {
-    /** How long two runs may seem active before one stops: the first may just have ended. */
+    /** How long a peer may hear another process with this member's ID before this one stops. The other process may just have ended. */
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final MemberFile file;
     private final Collection<VotingGroup> groups;
     private final Witness witness;
     private final Clock clock;
-    /** By peer, the run of this member that it knows. */
+    /** By peer, this member's run that the peer has recorded. */
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
-    /** By peer, since when it has heard another run of this member. */
-    private final Map<Long, Long> conflicts = new HashMap<>();
-    /** By group, what is durable here. Written by the node loop, read by any thread. */
+    /** By peer, when it first said that an unknown run of this member is alive. */
+    private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
+    /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
     /** @param groups a thread-safe view of the host's groups */
@@ -53,17 +56,23 @@ public final class LossCheck {
         this.clock = clock;
     }
 
-    /** Lets so many ticks of 100 ms pass, and reads how far the logs are durable. */
-    public void look(int ticks) {
+    /**
+     * Lets each group check its answers, and reads its durable term and commit index. {@code ticks} of 100 ms have passed since the last
+     * call.
+     */
+    public void refresh(int ticks) {
         Map<Long, EntryId> now = new TreeMap<>();
         for (VotingGroup group : groups) {
-            group.votingRight().look(ticks);
+            group.votingRight().checkAnswers(ticks);
             now.put(group.id(), group.parts().durable());
         }
-        durable = Fields.first(now, Groups.COUNT_MAX);
+        durable = Maps.first(now, GroupSet.COUNT_MAX);
     }
 
-    /** What to tell {@code peer} now. A loss that is not on the disk yet is a group to ask about. Any thread. */
+    /**
+     * The current report for {@code peer}. It names a loss only once that is on the disk; until then it keeps asking about the group. Any
+     * thread.
+     */
     public Report report(long peer) {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();
@@ -82,30 +91,31 @@ public final class LossCheck {
         }
         Run follows = known.getOrDefault(peer, Run.NONE);
         return new Report(record.run(), record.remembers(follows) ? follows : Run.NONE,
-                record.peers.getOrDefault(peer, Run.NONE), Groups.of(asks), durable, losses);
+                record.peers.getOrDefault(peer, Run.NONE), GroupSet.of(asks), durable, losses);
     }
 
-    /** {@code peer} says, in a report or in an answer, that it knows {@code run} of this member. */
-    public void knows(long peer, Run run) {
+    /** Keeps which {@code run} of this member {@code peer} has recorded. Both its reports and its answers name that run. */
+    public void peerKnows(long peer, Run run) {
         known.put(peer, run);
     }
 
-    /** Whether {@code peer} knows a run that the directory does not remember. */
-    public boolean doubts(long peer) {
+    /** Whether {@code peer} has recorded a run of this member that the data directory does not remember. Any thread. */
+    public boolean knowsMissingRun(long peer) {
         return !file.saved().remembers(known.getOrDefault(peer, Run.NONE));
     }
 
     /**
-     * Takes the answer of {@code peer}.
+     * Handles the answer of {@code peer}, as the table above says.
      *
      * @throws IOException if another process runs as this member
      */
-    public void answered(long peer, Answer answer) throws IOException {
+    public void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         Run run = answer.known();
-        knows(peer, run);
-        if (doubts(peer) && answer.isAlive()) {
+        peerKnows(peer, run);
+        if (knowsMissingRun(peer) && answer.isAlive()) {
             long nowNanos = clock.nanos();
-            if (nowNanos - conflicts.computeIfAbsent(peer, ignored -> nowNanos) >= CONFLICT_NANOS) {
+            if (nowNanos - conflictSinceNanos.computeIfAbsent(peer,
+                    ignored -> nowNanos) >= CONFLICT_NANOS) {
                 throw new IOException(
                         ("another process runs as member %x (run %s): peer %x hears it."
                                 + " Two copies of one data directory must not run; stop one of them")
@@ -113,11 +123,11 @@ public final class LossCheck {
             }
             return;
         }
-        conflicts.remove(peer);
-        if (doubts(peer)) {
-            lost(peer, run);
-        } else if (run.equals(file.saved().run()) || run.equals(Run.NONE)) { // None: the peer's record is full.
-            groups.forEach(group -> group.votingRight().answered(peer, answer));
+        conflictSinceNanos.remove(peer);
+        if (knowsMissingRun(peer)) {
+            recordLostRun(peer, run);
+        } else if (run.equals(file.saved().run()) || run.equals(Run.NONE)) { // NONE: the peer has no room to record this member.
+            groups.forEach(group -> group.votingRight().receiveAnswer(peer, answer));
             if (!answer.voterIn().isEmpty() && !file.isFull()) {
                 file.update(record -> answer.voterIn()
                         .forEach(group -> record.losses.replace(group, true)), () -> {});
@@ -125,9 +135,12 @@ public final class LossCheck {
         }
     }
 
-    /* Once the directory remembers the run, the peer accepts the present one. So each group records its loss before. */
-    private void lost(long peer, Run run) {
-        file.addAll();
+    /*
+     * Every group must record its loss first. Once the directory remembers the lost run, the peer accepts the current run, and no longer
+     * reveals the loss.
+     */
+    private void recordLostRun(long peer, Run run) {
+        file.markAllGroupsLost();
         boolean isRecorded = true;
         for (VotingGroup group : groups) {
             isRecorded &= recordLoss(group, peer, run);
@@ -137,15 +150,18 @@ public final class LossCheck {
         }
     }
 
-    /* Returns false if it is too early to tell, or the group is left behind. */
+    /* Returns false if the group cannot tell yet whether it has lost data, or is left behind. */
     private boolean recordLoss(VotingGroup group, long peer, Run run) {
         VotingRight right = group.votingRight();
-        Set<Long> shared = witness.last(peer).durable().keySet();
+        Set<Long> shared = witness.lastReport(peer).durable().keySet();
         if (!right.knowsMembers() || (right.isAlone() && shared.isEmpty())) {
             return false;
         }
-        /* A peer knows nothing of a group that this member has alone. And the last voter goes on if it has recovered once: a
-         * peer that has left may know an earlier run, and nobody is there to repair this member again. */
+        /*
+         * A group's only voter continues in two cases. If the peer does not have the group, its record says nothing about that group. And
+         * if this member has recorded a lost run before, a peer that has left may know an even earlier run; no other voter could repair
+         * this member again.
+         */
         if (!right.isAlone() || (shared.contains(group.id()) && file.saved().lostRuns.isEmpty())) {
             right.lost(
                     "peer %x knows run %s of this member, which the data directory, in run %s, does not remember"

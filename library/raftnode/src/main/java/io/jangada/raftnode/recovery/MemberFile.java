@@ -4,13 +4,13 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.host.Losses;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.BufferUnderflowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,21 +28,22 @@ public final class MemberFile implements Losses {
     private final EventLoop walLoop;
     private final Executor nodeLoop;
     private final Consumer<Throwable> failed;
+    /** The record with all changes, including those that are not durable yet. */
     private final MemberRecord next;
-    /** What runs when {@link #next} is durable. */
+    /** The callbacks that wait until {@link #next} is durable. */
     private final List<Runnable> waiting = new ArrayList<>();
-    /** The groups with a loss, durable or not. */
+    /** The groups that have lost data, even if the record on the disk does not say so yet. */
     private final Set<Long> lost = ConcurrentHashMap.newKeySet();
     /* Written by the WAL loop, read by any thread. */
     private volatile MemberRecord saved;
     private volatile boolean isFull;
     /** Written by the node loop, read by any thread. */
-    private volatile boolean isOfAllGroups;
+    private volatile boolean coversAllGroups;
 
     /**
-     * Begins one more run, durably; blocks. The caller holds the directory's lock, and closes {@code file}.
+     * Reads the record and adds a new run. Blocks until that is durable. The caller holds the directory's lock, and closes {@code file}.
      *
-     * @param failed told if a later write fails
+     * @param failed called if a later write fails
      * @throws IOException if the disk fails, or the record is another member's
      */
     public MemberFile(SlotFile file, WalIdentity identity, long nonce, EventLoop walLoop,
@@ -59,13 +60,13 @@ public final class MemberFile implements Losses {
         next.addRun(nonce);
         saved = write();
         lost.addAll(next.losses.keySet());
-        isOfAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
+        coversAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
     }
 
     private static MemberRecord read(SlotFile file, WalIdentity identity) {
         try {
             return new MemberRecord(file.content().orElse(Bytes.EMPTY));
-        } catch (BufferUnderflowException none) {
+        } catch (MalformedFieldException none) {
             if (file.isDamaged() || file.content().isPresent()) {
                 LOGGER.log(Level.WARNING, "nothing in {0} can be read; the peers will say whether"
                         + " this member has lost data", file.path());
@@ -74,12 +75,12 @@ public final class MemberFile implements Losses {
         }
     }
 
-    /** The record as it is on the disk; nobody changes it. */
+    /** The record as it is on the disk. Callers must not change it. */
     public MemberRecord saved() {
         return saved;
     }
 
-    /** Whether changes wait for room on the disk. Callers leave out what they can repeat later. */
+    /** Whether changes wait for room on the disk. Meanwhile, callers skip the changes that they can repeat later. */
     boolean isFull() {
         return isFull;
     }
@@ -89,7 +90,7 @@ public final class MemberFile implements Losses {
         walLoop.execute(() -> {
             change.accept(next);
             waiting.add(then);
-            if (!isFull) { // Else the next try is scheduled.
+            if (!isFull) { // On a full disk, a retry is already scheduled.
                 save();
             }
         });
@@ -119,14 +120,14 @@ public final class MemberFile implements Losses {
         return new MemberRecord(content);
     }
 
-    /** A run of this member is lost, and with it data of any group. */
-    void addAll() {
-        isOfAllGroups = true;
+    /** Makes the loss cover all groups, including those that start later: a lost run may have written to any group. */
+    void markAllGroupsLost() {
+        coversAllGroups = true;
     }
 
     @Override
-    public boolean isOfAllGroups() {
-        return isOfAllGroups;
+    public boolean coversAllGroups() {
+        return coversAllGroups;
     }
 
     @Override

@@ -3,101 +3,108 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.host.Fields;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.WalIdentity;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What a data directory remembers beside the log. {@link MemberFile} changes one copy on the WAL loop, and publishes others to read. */
+/**
+ * The facts that recovery stores beside the log: this member's runs and losses, and the peers' runs and logs. {@link MemberFile} changes
+ * one copy on the WAL loop, and publishes read-only copies.
+ */
 public final class MemberRecord {
-    /** The name of its file, in the directory of the log. */
+    /** The name of the record's file, in the log's directory. */
     public static final String FILE = "member";
-    /** Of the format, which the file around the record says. */
+    /** The version of the format. The file stores it outside the record. */
     public static final int VERSION = 1;
-    /** A slot that holds any record. */
+    /** The size of a slot in the file; the largest record fits. */
     public static final int SLOT_BYTES = 72 << 10;
     public static final int PEERS_MAX = 512;
-    /** Of own runs, and of lost ones: one more takes the place of the oldest. */
+    /** The most own runs in a record, and the most lost runs. A further run replaces the oldest. */
     static final int RUNS_MAX = 256;
-    /** A record that names so many groups means all of them. The others are named as these recover. */
+    /**
+     * The most losses in a record. A record with this many counts as a loss in all groups. Further groups move up as the first ones
+     * recover.
+     */
     static final int LOSSES_MAX = 512;
-    /** Each peer has an equal part: its groups with the lowest numbers. */
+    /** The most logs of peers in a record. Each peer gets an equal share, for its groups with the lowest numbers. */
     static final int LOGS_MAX = 1_000;
 
     /** By group, the term and the commit index that a peer has reported in {@code run}. */
     record Logs(Run run, Map<Long, EntryId> durable) {}
 
     final WalIdentity identity;
-    private long number;
-    /** Of the last runs, the present one last. */
+    private long runNumber;
+    /** The nonces of the latest runs; the current run is last. */
     private final List<Long> nonces;
     /** The last run of each peer that this member has accepted. */
     final Map<Long, Run> peers;
     /** The groups that have lost data, the oldest loss first, and whether this member was a voter there. */
     final Map<Long, Boolean> losses;
-    /** Runs that a peer knew and this directory did not. Their loss is recorded, so they are no news from the next peer. */
+    /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;
+    /** By peer, how far its logs were durable at the last save. */
     final Map<Long, Logs> logs;
 
-    /** Reads what {@link #encode} wrote; throws BufferUnderflowException if {@code content} is something else. */
+    /** Decodes a record; throws {@link MalformedFieldException} if {@link #encode} did not write {@code content}. */
     MemberRecord(Bytes content) {
-        ByteBuffer source = content.asByteBuffer();
-        identity = new WalIdentity(source.getLong(), source.getLong());
-        number = source.getLong();
-        nonces = Fields.list(source, RUNS_MAX, source::getLong);
-        peers = Fields.map(source, PEERS_MAX, () -> Run.read(source));
-        losses = new LinkedHashMap<>(
-                Fields.map(source, LOSSES_MAX, () -> Fields.flag(skipUnused(source))));
-        lostRuns = Fields.list(source, RUNS_MAX, () -> Run.read(skipUnused(source)));
-        logs = Fields.map(source, PEERS_MAX, () -> new Logs(Run.read(source),
-                Fields.map(source, LOGS_MAX, () -> Fields.id(source))));
-        if (source.hasRemaining()) {
-            throw new BufferUnderflowException();
+        FieldReader in = new FieldReader(content);
+        identity = new WalIdentity(in.int64(), in.int64());
+        runNumber = in.int64();
+        nonces = in.list(RUNS_MAX, in::int64);
+        peers = in.map(PEERS_MAX, () -> Run.read(in));
+        losses = new LinkedHashMap<>(in.map(LOSSES_MAX, () -> skipUnused(in).flag()));
+        lostRuns = in.list(RUNS_MAX, () -> Run.read(skipUnused(in)));
+        logs = in.map(PEERS_MAX, () -> new Logs(Run.read(in), in.map(LOGS_MAX, in::entryId)));
+        if (in.hasMore()) {
+            throw new MalformedFieldException(in.rest().size() + " bytes after the last field");
         }
     }
 
     /* The format has room for a loss's token, and for a lost run's group. Earlier versions wrote them. */
-    private static ByteBuffer skipUnused(ByteBuffer source) {
-        source.getLong();
-        return source;
+    private static FieldReader skipUnused(FieldReader in) {
+        in.int64();
+        return in;
     }
 
-    /** Of a directory in which nothing was ever started: no run, and five empty collections. */
+    /** The record of a directory that was never used: run number 0, and five empty collections. */
     static MemberRecord blank(WalIdentity identity) {
-        return new MemberRecord(Bytes.copyOf(ByteBuffer.allocate(3 * Long.BYTES + 5 * Integer.BYTES)
-                .putLong(identity.clusterId()).putLong(identity.memberId()).clear()));
+        Bytes zeros = Bytes.wrap(new byte[Long.BYTES + 5 * Integer.BYTES]);
+        return new MemberRecord(new FieldWriter().int64(identity.clusterId())
+                .int64(identity.memberId()).bytes(zeros).toBytes());
     }
 
     Bytes encode() {
-        ByteBuffer target = ByteBuffer.allocate(SLOT_BYTES);
-        target.putLong(identity.clusterId()).putLong(identity.memberId()).putLong(number);
-        Fields.put(target, nonces, target::putLong);
-        Fields.put(target, peers, run -> run.put(target));
-        Fields.put(target, Fields.first(losses, LOSSES_MAX),
-                wasVoter -> Fields.put(target.putLong(0), wasVoter));
-        Fields.put(target, lostRuns, run -> run.put(target.putLong(0)));
-        int part = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
-        Fields.put(target, Fields.first(logs, PEERS_MAX), peer -> {
-            peer.run().put(target);
-            Fields.put(target, Fields.first(new TreeMap<>(peer.durable()), part),
-                    id -> Fields.put(target, id));
+        FieldWriter out = new FieldWriter();
+        out.int64(identity.clusterId()).int64(identity.memberId()).int64(runNumber);
+        out.list(nonces, out::int64);
+        out.map(peers, run -> run.write(out));
+        out.map(Maps.first(losses, LOSSES_MAX), wasVoter -> out.int64(0).flag(wasVoter));
+        out.list(lostRuns, run -> run.write(out.int64(0)));
+        int logsPerPeer = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
+        out.map(Maps.first(logs, PEERS_MAX), peer -> {
+            peer.run().write(out);
+            out.map(Maps.first(new TreeMap<>(peer.durable()), logsPerPeer), out::entryId);
         });
-        return Bytes.copyOf(target.flip());
+        return out.toBytes();
     }
 
-    /** The present run. */
+    /** The current run. */
     public Run run() {
-        return new Run(number, nonces.getLast());
+        return new Run(runNumber, nonces.getLast());
     }
 
-    /** Whether {@code run} ran on this directory, or its loss is recorded. A run that is too old to tell counts as remembered. */
+    /**
+     * Whether {@code run} ran on this directory, or is recorded as lost. A run older than the last {@link #RUNS_MAX} counts as remembered.
+     */
     boolean remembers(Run run) {
-        long ago = number - run.number();
+        long ago = runNumber - run.number();
         boolean ranHere = ago >= nonces.size()
                 ? nonces.size() == RUNS_MAX
                 : ago >= 0 && nonces.get((int) (nonces.size() - 1 - ago)) == run.nonce();
@@ -105,7 +112,7 @@ public final class MemberRecord {
     }
 
     void addRun(long nonce) {
-        number++;
+        runNumber++;
         add(nonces, nonce);
     }
 
@@ -122,7 +129,10 @@ public final class MemberRecord {
         }
     }
 
-    /** Replaces {@code known} by {@code run}, unless another run was faster. From half of the limit on, the peers that have {@code left} make room. */
+    /**
+     * Records {@code run} for {@code peer}, unless another run has replaced {@code known} meanwhile. If the record is more than half full,
+     * drops the peers that have {@code left}. If there is still no room, the peer is not recorded.
+     */
     void accept(long peer, Run known, Run run, Set<Long> left) {
         peers.merge(peer, run, (present, next) -> present.equals(known) ? next : present);
         if (peers.size() > PEERS_MAX / 2) {

@@ -13,10 +13,10 @@ import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.recovery.Report.Loss;
+import io.jangada.raftnode.protocol.internal.Report.Loss;
+import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,16 +29,16 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * What a leader does for a member that has lost data: see {@link VotingRight}. The member reports its loss at least once a second. Each time, the
- * leader takes the next step: it
+ * The leader's steps to repair a member that has lost data; {@link VotingRight} is that member's side. The member reports its loss at
+ * least once a second. At each report, the leader takes the next step:
  *
  * <ol>
- * <li>forgets what it knew of the member's log, and looks anew what the member has;
- * <li>makes the member a learner, if the others are a quorum without it;
- * <li>makes it a voter again once it has caught up, or a learner, if it was one before. This change names the loss.
+ * <li>It resets the member's progress, and probes how much of the log the member still has.
+ * <li>It makes the member a learner, if the other voters can form a quorum without it.
+ * <li>Once the member has caught up, it gives the member its former role. This change carries the token of the loss.
  * </ol>
  *
- * <p>So the next leader goes on where this one stops. Belongs to the node loop.
+ * <p>The report and the configuration show which step is next, so a new leader can continue the repair. Belongs to the node loop.
  */
 public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
@@ -48,12 +48,12 @@ public final class Rejoin {
     private final GroupParts parts;
     private final Node node;
     private final Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership;
-    /** The losses for which the core has begun anew, by member, in the present leadership. */
-    private final Map<Long, Long> begun = new HashMap<>();
-    private boolean changing;
-    /** The members that have reported a loss since there was a leader. */
+    /** By member, the token of the loss for which this leader has reset the member's progress. */
+    private final Map<Long, Long> resetTokens = new HashMap<>();
+    private boolean isChangePending;
+    /** The members that have reported a loss while this member knew no leader. */
     private final Set<Long> withLoss = new TreeSet<>();
-    /** Since when it has seemed that nobody can be elected; empty while it does not. */
+    /** Since when too few voters seem intact for an election; empty if enough are. */
     private OptionalLong stuckSinceNanos = OptionalLong.empty();
     private boolean hasWarned;
     /** Written by the node loop, read by any thread. */
@@ -66,9 +66,9 @@ public final class Rejoin {
         this.changeMembership = changeMembership;
     }
 
-    /** Another leads: the core forgets what it knew of the members' logs. */
+    /** Starts over after a change of leader, because the core has dropped the members' progress. */
     public void leaderChanged() {
-        begun.clear();
+        resetTokens.clear();
         withLoss.clear();
         stuckSinceNanos = OptionalLong.empty();
         isStuck = false;
@@ -85,22 +85,27 @@ public final class Rejoin {
                 && parts.standing().confState().voters().contains(peer);
     }
 
-    /** {@code peer} has reported a loss. This member may lead or not, and be {@code intact} itself or not. */
-    void heard(long peer, Loss loss, boolean intact) {
+    /**
+     * Handles a loss that {@code peer} reports. A leader takes the next step; a member without a leader checks whether an election is
+     * still possible.
+     *
+     * @param isSelfIntact false if this member has lost data too
+     */
+    void receiveLoss(long peer, Loss loss, boolean isSelfIntact) {
         ConfState conf = parts.standing().confState();
         if (parts.standing().leader() == 0) {
             withLoss.add(peer);
-            warnIfStuck(conf, intact);
+            warnIfStuck(conf, isSelfIntact);
         }
-        if (parts.standing().leader() != parts.memberId() || conf.isJoint() || changing) {
+        if (parts.standing().leader() != parts.memberId() || conf.isJoint() || isChangePending) {
             return;
         }
-        Long before = begun.put(peer, loss.token());
+        Long before = resetTokens.put(peer, loss.token());
         if (before == null || before != loss.token()) {
             node.step(new LocalEvent.PeerForgot(peer));
         }
         if (conf.voters().contains(peer)) {
-            /* First it has to know, durably, that it was a voter. */
+            /* The peer must first store that it was a voter. Otherwise it would stay a learner. */
             if (loss.wasVoter() && canSpare(peer, conf, this::isReachable)) {
                 change(peer, ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
             }
@@ -111,15 +116,16 @@ public final class Rejoin {
     }
 
     /**
-     * A member that has lost data does not vote until a leader has helped it, and a leader needs the votes of a majority. A member that has
-     * lost data itself, or has just started, may know neither the leader nor the present voters. It does not warn: somebody could give up a
-     * cluster that recovers by itself.
+     * Logs an error if no election is possible: members that lost data need a leader before they vote, and a leader needs a majority's
+     * votes. A member that has lost data itself, or has just started, may know neither the leader nor the current voters. It stays silent,
+     * because a false alarm could make an operator give up a cluster that would recover.
      */
-    private void warnIfStuck(ConfState conf, boolean intact) {
-        long whole = conf.voters().stream()
+    private void warnIfStuck(ConfState conf, boolean isSelfIntact) {
+        long intactVoters = conf.voters().stream()
                 .filter(id -> !withLoss.contains(id)).count();
-        boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint() && intact;
-        if (!canTell || whole > conf.voters().size() / 2) {
+        boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint()
+                && isSelfIntact;
+        if (!canTell || intactVoters > conf.voters().size() / 2) {
             stuckSinceNanos = OptionalLong.empty();
             isStuck = false;
             return;
@@ -136,15 +142,16 @@ public final class Rejoin {
                     + " at the same moment. Begin a new cluster with the state of the member whose"
                     + " log ends with the highest term, and then the highest index"
                     + " group={0} voters={1} in-order={2}",
-                    parts.config().group(), conf.voters().size(), whole);
+                    parts.config().group(), conf.voters().size(), intactVoters);
         }
     }
 
-    /** Whether the other voters are a quorum without {@code peer}, as far as they are {@code reachable}. */
+    /** Whether the {@code reachable} voters are a quorum of the configuration without {@code peer}. */
     static boolean canSpare(long peer, ConfState conf, LongPredicate reachable) {
-        long rest = conf.voters().stream().filter(id -> id != peer).count();
-        long there = conf.voters().stream().filter(id -> id != peer && reachable.test(id)).count();
-        return there > rest / 2;
+        long others = conf.voters().stream().filter(id -> id != peer).count();
+        long reachableOthers = conf.voters().stream().filter(id -> id != peer && reachable.test(id))
+                .count();
+        return reachableOthers > others / 2;
     }
 
     private boolean isReachable(long id) {
@@ -153,7 +160,7 @@ public final class Rejoin {
 
     private void maybeEndRecovery(long peer, Loss loss, Status status) {
         Progress progress = status.progress().get(peer);
-        if (progress != null && !changing
+        if (progress != null && !isChangePending
                 && progress.match() >= status.basic().hardState().commit()
                 && parts.standing().leader() == parts.memberId()) {
             change(peer, loss.wasVoter()
@@ -165,18 +172,16 @@ public final class Rejoin {
     private void change(long peer, ConfChangeType type, Bytes context) {
         LOGGER.log(Level.INFO, "a member that lost data comes back group={0}"
                 + " member={1} step={2}", parts.config().group(), Long.toHexString(peer), type);
-        changing = true;
+        isChangePending = true;
         CompletableFuture<?> unusedEnd = changeMembership
                 .apply(new ConfChange.V2(ConfChangeTransition.AUTO,
                         List.of(new ConfChangeSingle(type, peer)), context))
                 .whenComplete((ignored, failure) -> parts.nodeLoop()
-                        .execute(() -> changing = false));
+                        .execute(() -> isChangePending = false));
     }
 
     private static Bytes context(long token) {
-        ByteBuffer context = ByteBuffer.allocate(PREFIX.size() + Long.BYTES);
-        PREFIX.copyTo(context);
-        return Bytes.copyOf(context.putLong(token).flip());
+        return new FieldWriter().bytes(PREFIX).int64(token).toBytes();
     }
 
     /** The token of the loss that {@code change} ends; empty if it is another change. */
@@ -185,7 +190,7 @@ public final class Rejoin {
         boolean isRejoin = context.size() == PREFIX.size() + Long.BYTES
                 && context.slice(0, PREFIX.size()).equals(PREFIX) && change.changes().size() == 1;
         return isRejoin
-                ? OptionalLong.of(context.asByteBuffer().getLong(PREFIX.size()))
+                ? OptionalLong.of(context.longAt(PREFIX.size()))
                 : OptionalLong.empty();
     }
 }

@@ -3,8 +3,15 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.protocol.internal.Report;
 
-/** The recovery of one group: this member's own right to vote, what counts of its peers, and the leader's help for them. Immutable. */
+/**
+ * The recovery of one group. Immutable.
+ *
+ * @param votingRight decides whether this member may vote
+ * @param acknowledgements decides which acknowledgements of peers count
+ * @param rejoin repairs peers while this member leads
+ */
 public record VotingGroup(GroupParts parts, VotingRight votingRight,
         Acknowledgements acknowledgements, Rejoin rejoin) {
 
@@ -12,22 +19,24 @@ public record VotingGroup(GroupParts parts, VotingRight votingRight,
         return parts.config().group();
     }
 
-    /** Takes the next step if {@code report} names a loss. A late report may name one that is over. Node loop. */
-    void help(long peer, Report report) {
+    /** Takes the next step of the repair if {@code report} names a loss. Ignores a late report of a loss that has ended. Node loop. */
+    void maybeRepair(long peer, Report report) {
         Report.Loss loss = report.losses().get(id());
-        if (loss != null && !acknowledgements.isWhole(peer, report)) {
-            rejoin.heard(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
+        if (loss != null && !acknowledgements.isIntact(peer, report)) {
+            rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
         }
     }
 
-    /** {@code change} is about to be in force; any thread. */
-    public void changing(ConfChange change) {
+    /**
+     * Called just before {@code change} takes effect. If it ends a peer's recovery, that peer's acknowledgements count again. Any thread.
+     */
+    public void beforeChange(ConfChange change) {
         Rejoin.token(change).ifPresent(
                 token -> acknowledgements.promoted(change.changes().getFirst().nodeId(), token));
     }
 
-    /** {@code change} is applied; any thread. */
-    public void changed(ConfChange change) {
+    /** Called after {@code change} is applied. If it ends this member's recovery, this member votes again. Any thread. */
+    public void afterChange(ConfChange change) {
         Rejoin.token(change).ifPresent(
                 token -> parts.nodeLoop().execute(() -> votingRight.promoted(token)));
     }

@@ -9,6 +9,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.host.Losses;
 import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -18,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Whether this member may vote in a group. A vote is a promise that rests on all earlier ones. So a member that has lost a part of its log,
- * or a vote, must not vote (Raft thesis 3.6, 3.8). Only in the state VOTING does it vote, and do its acknowledgements count.
+ * Decides whether this member may vote in a group. Raft is safe only if a voter remembers its votes and the entries that it acknowledged
+ * (Raft thesis 3.6, 3.8). So this member votes, and its acknowledgements as a voter count, only in the state VOTING.
  *
  * <pre>
  * state        event                                                     next state
@@ -33,17 +34,18 @@ import java.util.function.LongPredicate;
  * LEFT_BEHIND  none: the group stops once it hears the real leader
  * </pre>
  *
- * <p><b>Enough peers</b> are a majority of the voters, this member included, and all others that answer within a moment: they may know
- * better. A peer that has named a run which the directory does not remember has to answer in any case.
+ * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
+ * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
  *
- * <p><b>Left behind:</b> a member that began a group alone, and then lost its directory, begins it alone again and asks nobody. What it
- * writes then is not the group's. It records no loss, so that an operator can still decide that the others are wrong.
+ * <p><b>Left behind:</b> a member began a group alone, others joined, and the member lost its directory. It now begins the group alone
+ * again, and knows no peer to ask. Its new entries do not belong to the real group. It records no loss, so that an operator can still keep
+ * this member and give up the others.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
 public final class VotingRight {
-    /** How long a majority that has answered is not enough, in ticks of 100 ms. */
-    public static final int PATIENCE_TICKS = 3;
+    /** How long this member waits for the remaining voters after a majority has answered, in ticks of 100 ms. */
+    public static final int REMAINING_PEERS_WAIT_TICKS = 3;
     private static final Logger LOGGER = System.getLogger(VotingRight.class.getName());
 
     /** See the table above. */
@@ -52,11 +54,12 @@ public final class VotingRight {
     }
 
     /**
-     * How a group has started on this member.
+     * The state of a group when it started on this member.
      *
      * @param log the term that was durable, and the index of the last entry
      * @param lastChange the index of the last change of membership that was committed and not applied; 0 if there is none
-     * @param token random: it names the loss, if this start has one. The disk may be an older copy, so no start takes an earlier token
+     * @param token a random number that identifies a loss in this run. Each start draws a new one, because a stored token could come
+     *     from an older copy of the disk
      */
     public record Start(GroupConfig config, long member, EntryId log, long lastChange,
             long token) {}
@@ -66,29 +69,29 @@ public final class VotingRight {
     private final Standing standing;
     private final Consumer<LocalEvent> core;
     private final Losses losses;
-    private final LongPredicate doubts;
+    private final LongPredicate knowsMissingRun;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
-    /** The newest electorate that a peer has told of. */
-    private Electorate told = new Electorate(0, Set.of());
+    /** The newest electorate in a peer's answer that includes this member. */
+    private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
     private int majorityTicks;
-    /** A recovery covers all that earlier runs had, whatever a peer tells of them later. */
+    /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
     private boolean hasRecovered;
     /** Written by the node loop, read by any thread. */
     private volatile State state;
 
     /**
-     * @param core hears whether this member abstains; it does at first
-     * @param doubts whether a peer has named a run that the directory does not remember
+     * @param core gets an event when this member stops or starts to abstain; the core must abstain at first
+     * @param knowsMissingRun whether a peer has named a run that the directory does not remember
      */
     public VotingRight(Start start, Standing standing, Consumer<LocalEvent> core, Losses losses,
-            LongPredicate doubts) {
+            LongPredicate knowsMissingRun) {
         this.start = start;
         this.group = start.config().group();
         this.standing = standing;
         this.core = core;
         this.losses = losses;
-        this.doubts = doubts;
+        this.knowsMissingRun = knowsMissingRun;
         state = losses.has(group) ? State.LOST_DATA : State.ASKING;
     }
 
@@ -104,7 +107,7 @@ public final class VotingRight {
         return start.token();
     }
 
-    /** Whether {@code peer} has recorded this run, and has said what it knows of the group. */
+    /** Whether {@code peer} has answered this run's question about the group. */
     public boolean hasAnswerOf(long peer) {
         return answered.contains(peer);
     }
@@ -120,7 +123,7 @@ public final class VotingRight {
         return conf.voters().equals(List.of(start.member())) && !conf.isJoint() && knowsMembers();
     }
 
-    /** Whether this member follows nobody, and votes for nobody else: it leads alone, or is about to, or was left behind. */
+    /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */
     public boolean isOnItsOwn() {
         return switch (state) {
             case LEFT_BEHIND -> true;
@@ -129,20 +132,20 @@ public final class VotingRight {
         };
     }
 
-    /** Looks whether this member has asked enough. Called when the group begins, and after each change of membership. */
-    public void look() {
-        look(0);
+    /** Starts to vote if enough peers have answered. Called when the group starts, and after each change of membership. */
+    public void checkAnswers() {
+        checkAnswers(0);
     }
 
-    /** Looks again after so many ticks of 100 ms. */
-    void look(int ticks) {
+    /** Like {@link #checkAnswers()}, after {@code ticks} of 100 ms have passed. */
+    void checkAnswers(int ticks) {
         if (state != State.ASKING || !knowsMembers()) {
             return;
         }
-        if (losses.isOfAllGroups() && !isAlone()) {
+        if (losses.coversAllGroups() && !isAlone()) {
             lost("the data directory has lost data of all its groups");
         } else if (hasEnoughAnswers(ticks)) {
-            vote();
+            startVoting();
         }
     }
 
@@ -150,37 +153,41 @@ public final class VotingRight {
         List<Long> voters = voters();
         List<Long> silent = voters.stream()
                 .filter(id -> id != start.member() && !answered.contains(id)).toList();
-        if (silent.size() * 2 >= voters.size() || silent.stream().anyMatch(doubts::test)) {
+        if (silent.size() * 2 >= voters.size() || silent.stream().anyMatch(knowsMissingRun::test)) {
             return false;
         }
         majorityTicks += ticks;
-        return silent.isEmpty() || majorityTicks >= PATIENCE_TICKS;
+        return silent.isEmpty() || majorityTicks >= REMAINING_PEERS_WAIT_TICKS;
     }
 
-    /* The present voters may be others than this member knows, and a candidate that could tell it so may need its vote. */
+    /*
+     * The voters may have changed while this member was down. It cannot wait for a leader to tell it, because the election may need its
+     * vote. So it uses a peer's newer electorate.
+     */
     private List<Long> voters() {
-        Electorate newest = told.index() > standing.electorate().index()
-                ? told
+        Electorate newest = peersElectorate.index() > standing.electorate().index()
+                ? peersElectorate
                 : standing.electorate();
         return newest.voters().isEmpty()
                 ? start.config().members().stream().map(Member::id).distinct().toList()
                 : List.copyOf(newest.voters());
     }
 
-    private void vote() {
+    private void startVoting() {
         state = State.VOTING;
         core.accept(new LocalEvent.Abstain(false));
     }
 
-    /** {@code peer} has recorded this run, and answers. */
-    void answered(long peer, Answer answer) {
+    /** Compares the promise in the answer of {@code peer} with the log that this run started with. */
+    void receiveAnswer(long peer, RecoveryAnswer answer) {
         EntryId promise = answer.promises().get(group);
         if (promise == null || !knowsMembers()) {
             return; // This member asks again.
         }
-        Electorate news = answer.electorates().getOrDefault(group, told);
-        if (news.index() > told.index() && news.voters().contains(start.member())) {
-            told = news;
+        Electorate reported = answer.electorates().getOrDefault(group, peersElectorate);
+        if (reported.index() > peersElectorate.index()
+                && reported.voters().contains(start.member())) {
+            peersElectorate = reported;
         }
         if (promise.compareTo(start.log()) > 0) {
             lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
@@ -188,10 +195,10 @@ public final class VotingRight {
                             start.log().index()));
         }
         answered.add(peer);
-        look();
+        checkAnswers();
     }
 
-    /** An earlier run had something that this one began without. */
+    /** Stops voting, because an earlier run had data that this run lacks. */
     void lost(String why) {
         if (hasRecovered || state == State.LEFT_BEHIND || state == State.LOST_DATA) {
             return;
@@ -211,13 +218,13 @@ public final class VotingRight {
         }
     }
 
-    /** A change is applied that ends the recovery from the loss {@code token}. */
+    /** Ends the recovery if {@code token}, from an applied change of membership, identifies this run's loss. */
     void promoted(long token) {
         if (state == State.LOST_DATA && token == start.token()) {
             hasRecovered = true;
             state = State.RECOVERED;
             losses.remove(group, () -> {
-                vote();
+                startVoting();
                 log(Level.INFO, "member has caught up and votes again", "");
             });
         }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.host.Groups;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class AcknowledgementsTest {
     private static final long TOKEN = 77;
-    private static final Report ASKS = report(Groups.of(Set.of(1L)), Map.of());
-    private static final Report VOTES = report(Groups.NONE, Map.of());
+    private static final Report ASKS = report(GroupSet.of(Set.of(1L)), Map.of());
+    private static final Report VOTES = report(GroupSet.NONE, Map.of());
 
     private final Standing standing = new Standing(1, 1, 5, 100,
             ConfState.ofVoters(List.of(1L, 2L, 3L)));
@@ -27,10 +29,10 @@ class AcknowledgementsTest {
     }
 
     private static Report lost(long token) {
-        return report(Groups.NONE, Map.of(1L, new Report.Loss(token, true)));
+        return report(GroupSet.NONE, Map.of(1L, new Report.Loss(token, true)));
     }
 
-    private static Report report(Groups asks, Map<Long, Report.Loss> losses) {
+    private static Report report(GroupSet asks, Map<Long, Report.Loss> losses) {
         return new Report(new Run(1, 1), Run.NONE, Run.NONE, asks, Map.of(1L, EntryId.ZERO),
                 losses);
     }
@@ -38,11 +40,11 @@ class AcknowledgementsTest {
     /** Simulated: a late report of a loss that was over made its sender a learner again. */
     @Test
     void aPeerThatIsPromotedHasRecovered() {
-        assertThat(acknowledgements.isWhole(2, lost(TOKEN))).isFalse();
+        assertThat(acknowledgements.isIntact(2, lost(TOKEN))).isFalse();
         acknowledgements.promoted(2, TOKEN);
-        assertThat(acknowledgements.isWhole(2, lost(TOKEN))).isTrue();
-        assertThat(acknowledgements.isWhole(2, lost(TOKEN + 1))).isFalse();
-        assertThat(acknowledgements.isWhole(3, lost(TOKEN))).isFalse();
+        assertThat(acknowledgements.isIntact(2, lost(TOKEN))).isTrue();
+        assertThat(acknowledgements.isIntact(2, lost(TOKEN + 1))).isFalse();
+        assertThat(acknowledgements.isIntact(3, lost(TOKEN))).isFalse();
     }
 
     @Test
@@ -51,10 +53,10 @@ class AcknowledgementsTest {
         assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS)).isFalse();
         assertThat(acknowledgements.counts(heartbeat, ASKS)).isFalse();
         assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isFalse();
-        assertThat(acknowledgements.take(2)).isEqualTo(EntryId.ZERO);
+        assertThat(acknowledgements.takePromise(2)).isEqualTo(EntryId.ZERO);
         assertThat(acknowledgements.counts(ack(2, 5, 90), VOTES)).isTrue();
         assertThat(acknowledgements.counts(heartbeat, VOTES)).isTrue();
-        assertThat(acknowledgements.take(2)).isEqualTo(new EntryId(5, 90));
+        assertThat(acknowledgements.takePromise(2)).isEqualTo(new EntryId(5, 90));
     }
 
     @Test
@@ -73,10 +75,10 @@ class AcknowledgementsTest {
     void theTermOfAVoteIsAcknowledgedWithIt() {
         assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, false), VOTES))
                 .isTrue();
-        assertThat(acknowledgements.take(2)).isEqualTo(EntryId.ZERO);
+        assertThat(acknowledgements.takePromise(2)).isEqualTo(EntryId.ZERO);
         assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, true), VOTES))
                 .isTrue();
-        assertThat(acknowledgements.take(2)).isEqualTo(new EntryId(6, 0));
+        assertThat(acknowledgements.takePromise(2)).isEqualTo(new EntryId(6, 0));
     }
 
     @Test

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.WalIdentity;
-import java.nio.BufferUnderflowException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -48,14 +49,14 @@ class MemberRecordTest {
         for (int size = 0; size < EARLIER.size(); size++) {
             Bytes cut = EARLIER.slice(0, size);
             assertThatThrownBy(() -> new MemberRecord(cut))
-                    .isInstanceOf(BufferUnderflowException.class);
+                    .isInstanceOf(MalformedFieldException.class);
         }
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 20_000; i++) {
             byte[] mutated = EARLIER.toByteArray();
             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
             Throwable thrown = catchThrowable(() -> new MemberRecord(Bytes.wrap(mutated)));
-            assertThat(thrown == null || thrown instanceof BufferUnderflowException)
+            assertThat(thrown == null || thrown instanceof MalformedFieldException)
                     .as("%s", thrown).isTrue();
         }
     }

@@ -12,6 +12,8 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.host.Losses;
 import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.Run;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -39,12 +41,13 @@ class VotingRightTest {
                 core::add, losses, doubting::contains);
     }
 
-    private static Answer answer(EntryId promise) {
-        return new Answer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(), Map.of());
+    private static RecoveryAnswer answer(EntryId promise) {
+        return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(),
+                Map.of());
     }
 
-    private static Answer answer(Electorate voters) {
-        return new Answer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
+    private static RecoveryAnswer answer(Electorate voters) {
+        return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
                 Map.of(GROUP, voters));
     }
 
@@ -54,7 +57,7 @@ class VotingRightTest {
 
     private static final class OneLoss implements Losses {
         private boolean lost;
-        private boolean isOfAllGroups;
+        private boolean coversAllGroups;
         /** What waits for the disk, where it is slow. */
         private @Nullable List<Runnable> waiting;
 
@@ -64,8 +67,8 @@ class VotingRightTest {
         }
 
         @Override
-        public boolean isOfAllGroups() {
-            return isOfAllGroups;
+        public boolean coversAllGroups() {
+            return coversAllGroups;
         }
 
         @Override
@@ -86,14 +89,14 @@ class VotingRightTest {
 
     @Test
     void abstainsUntilAMajorityHasAnsweredAndTheOthersHadTheirTime() {
-        tick(VotingRight.PATIENCE_TICKS);
-        right.look();
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
+        right.checkAnswers();
         assertThat(core).isEmpty();
-        right.answered(9, answer(EntryId.ZERO));
-        tick(VotingRight.PATIENCE_TICKS);
+        right.receiveAnswer(9, answer(EntryId.ZERO));
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).isFalse();
-        right.answered(2, answer(AT_START));
-        tick(VotingRight.PATIENCE_TICKS - 1);
+        right.receiveAnswer(2, answer(AT_START));
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS - 1);
         assertThat(right.votes()).isFalse();
         tick(1);
         assertThat(right.votes()).isTrue();
@@ -102,26 +105,26 @@ class VotingRightTest {
 
     private void tick(int times) {
         for (int i = 0; i < times; i++) {
-            right.look(1);
+            right.checkAnswers(1);
         }
     }
 
     @Test
     void waitsForNobodyOnceAllHaveAnswered() {
-        right.look();
-        right.answered(2, answer(AT_START));
-        right.answered(3, answer(AT_START));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(AT_START));
+        right.receiveAnswer(3, answer(AT_START));
         assertThat(right.votes()).isTrue();
     }
 
     /** Simulated: the majority had never heard of a member that was wiped, and answered first. */
     @Test
     void whoAnswersAMomentLaterThanAMajorityProvesALossToo() {
-        right.look();
-        right.answered(2, answer(EntryId.ZERO));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(EntryId.ZERO));
         assertThat(right.votes()).isFalse();
-        right.answered(3, answer(new EntryId(6, 0)));
-        tick(VotingRight.PATIENCE_TICKS);
+        right.receiveAnswer(3, answer(new EntryId(6, 0)));
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(losses.lost).isTrue();
         assertThat(right.votes()).isFalse();
     }
@@ -129,20 +132,20 @@ class VotingRightTest {
     /** The others do not know better; it does, and tells of what it knows once the run before is certainly over. */
     @Test
     void whoKnowsOfAnotherRunIsWaitedFor() {
-        right.look();
+        right.checkAnswers();
         doubting.add(3L);
-        right.answered(2, answer(EntryId.ZERO));
-        tick(10 * VotingRight.PATIENCE_TICKS);
+        right.receiveAnswer(2, answer(EntryId.ZERO));
+        tick(10 * VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).isFalse();
-        right.answered(3, answer(AT_START));
+        right.receiveAnswer(3, answer(AT_START));
         assertThat(right.votes()).isTrue();
     }
 
     @Test
     void theOnlyVoterAsksNobody() {
         standing.confState(100, ConfState.ofVoters(List.of(1L)));
-        losses.isOfAllGroups = true;
-        right.look();
+        losses.coversAllGroups = true;
+        right.checkAnswers();
         assertThat(core).containsExactly(new LocalEvent.Abstain(false));
         assertThat(right.votes()).isTrue();
     }
@@ -151,20 +154,20 @@ class VotingRightTest {
     void aRecordedLossOutlastsAStart() {
         losses.lost = true;
         VotingRight next = right();
-        next.answered(2, answer(AT_START));
-        next.answered(3, answer(AT_START));
+        next.receiveAnswer(2, answer(AT_START));
+        next.receiveAnswer(3, answer(AT_START));
         assertThat(next.state()).isEqualTo(VotingRight.State.LOST_DATA);
     }
 
     /** Of the voters that it knows nobody may be left. */
     @Test
     void thoseAreAskedWhoVoteNow() {
-        right.look();
-        right.answered(4, answer(new Electorate(101, Set.of(2L, 4L))));
-        tick(VotingRight.PATIENCE_TICKS);
+        right.checkAnswers();
+        right.receiveAnswer(4, answer(new Electorate(101, Set.of(2L, 4L))));
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).as("not of a group without it").isFalse();
-        right.answered(4, answer(new Electorate(102, Set.of(1L, 2L, 4L))));
-        tick(VotingRight.PATIENCE_TICKS);
+        right.receiveAnswer(4, answer(new Electorate(102, Set.of(1L, 2L, 4L))));
+        tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).isTrue();
     }
 
@@ -173,9 +176,9 @@ class VotingRightTest {
         for (EntryId claim : List.of(new EntryId(6, 0), new EntryId(5, 101))) {
             losses.lost = false;
             VotingRight next = right();
-            next.look();
-            next.answered(2, answer(claim));
-            next.answered(3, answer(EntryId.ZERO));
+            next.checkAnswers();
+            next.receiveAnswer(2, answer(claim));
+            next.receiveAnswer(3, answer(EntryId.ZERO));
             assertThat(losses.lost).as("%s", claim).isTrue();
             assertThat(next.state()).isEqualTo(VotingRight.State.LOST_DATA);
         }
@@ -183,17 +186,17 @@ class VotingRightTest {
 
     @Test
     void aLongerLogOfAnEarlierTermIsNoLoss() {
-        right.look();
-        right.answered(2, answer(new EntryId(4, 500)));
-        right.answered(3, answer(EntryId.ZERO));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(new EntryId(4, 500)));
+        right.receiveAnswer(3, answer(EntryId.ZERO));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
     }
 
     @Test
     void votesAgainWithThePromotionAfterThisLossOnly() {
-        right.look();
-        right.answered(2, answer(new EntryId(6, 0)));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN + 1);
         assertThat(right.votes()).isFalse();
         right.promoted(TOKEN);
@@ -203,10 +206,10 @@ class VotingRightTest {
     /** A peer that could not answer before tells of the loss that is made good. */
     @Test
     void aClaimOfARunBeforeTheRepairProvesNoOtherLoss() {
-        right.look();
-        right.answered(2, answer(new EntryId(6, 0)));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN);
-        right.answered(3, answer(new EntryId(6, 0)));
+        right.receiveAnswer(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
     }
@@ -215,7 +218,7 @@ class VotingRightTest {
     @Test
     void norDoesItWhileTheRepairIsNotDurableYet() {
         List<Runnable> disk = repairedOnASlowDisk();
-        right.answered(3, answer(new EntryId(6, 0)));
+        right.receiveAnswer(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isFalse();
         disk.forEach(Runnable::run);
@@ -225,7 +228,7 @@ class VotingRightTest {
     /** Simulated: who had been away knew a still older run, and two of three did not vote. */
     @Test
     void aRunBeforeTheRepairProvesNoOtherLoss() {
-        right.look();
+        right.checkAnswers();
         right.lost("a run");
         assertThat(losses.lost).isTrue();
         right.promoted(TOKEN);
@@ -238,8 +241,8 @@ class VotingRightTest {
     private List<Runnable> repairedOnASlowDisk() {
         List<Runnable> disk = new ArrayList<>();
         losses.waiting = disk;
-        right.look();
-        right.answered(2, answer(new EntryId(6, 0)));
+        right.checkAnswers();
+        right.receiveAnswer(2, answer(new EntryId(6, 0)));
         right.promoted(TOKEN);
         return disk;
     }

@@ -1,0 +1,135 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.recovery.Acknowledgements;
+import io.jangada.raftnode.recovery.LossCheck;
+import io.jangada.raftnode.recovery.MemberFile;
+import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.recovery.Witness;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+
+/**
+ * Connects recovery to the introductions. A member plays both parts: its {@link LossCheck} asks whether it has lost data, and its
+ * {@link Witness} answers the same question for the peers. Belongs to the node loop, unless a method says otherwise.
+ */
+public final class PeerRecovery {
+    /** The ticks of 100 ms between two saves of the peers' terms and commit indexes. */
+    private static final int SAVE_TICKS = 100;
+
+    private final HostParts host;
+    private final LastIntroductions last;
+    private final Map<Long, VotingGroup> groups = new ConcurrentSkipListMap<>();
+    private final Witness witness;
+    private final LossCheck check;
+    private final Rivals rivals = new Rivals();
+    /** By peer, the last report that {@link #trackChange} has seen. */
+    private final Map<Long, Report> tracked = new TreeMap<>();
+
+    PeerRecovery(HostParts host, MemberFile file, LastIntroductions last) {
+        this.host = host;
+        this.last = last;
+        witness = new Witness(host, file, groups.values());
+        check = new LossCheck(file, groups.values(), witness, host.loops().clock());
+    }
+
+    /** Includes {@code group} in reports and answers. Any thread. */
+    void addGroup(VotingGroup group) {
+        groups.put(group.id(), group);
+    }
+
+    /** Leaves {@code group} out of reports and answers. Any thread. */
+    void removeGroup(long group) {
+        groups.remove(group);
+    }
+
+    /** Lets 100 ms pass, and stops tracking the reports for all but {@code peers}. */
+    void tick(Set<Long> peers) {
+        check.refresh(1);
+        tracked.keySet().retainAll(peers);
+    }
+
+    /** Saves the peers' terms and commit indexes, if that is due at {@code tick}. */
+    void maybeSave(int tick) {
+        if (tick % SAVE_TICKS == 0) {
+            witness.save();
+        }
+    }
+
+    /** This member's current report for {@code peer}. Any thread. */
+    Report report(long peer) {
+        return check.report(peer);
+    }
+
+    /**
+     * Keeps {@code report}, and returns whether a part that {@code peer} waits for has changed since the last call. The peer needs these
+     * parts to accept this run, to count its acknowledgements, and to repair its losses.
+     */
+    boolean trackChange(long peer, Report report) {
+        Report before = tracked.put(peer, report);
+        return before == null || !before.follows().equals(report.follows())
+                || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses());
+    }
+
+    /** See {@link Witness#remember}. The network's thread. */
+    void remember(long peer, Report report) {
+        witness.remember(peer, report);
+    }
+
+    void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
+        check.peerKnows(peer, report.known());
+        witness.receiveReport(peer, report, reply::accept);
+    }
+
+    /**
+     * Compares the answer of {@code peer} with this member's groups and disk.
+     *
+     * @throws IOException if another process runs as this member
+     */
+    void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
+        groups.values().stream().filter(group -> answer.strangerIn().contains(group.id()))
+                .forEach(group -> Rivals.begunWithout(group.parts(), peer));
+        check.receiveAnswer(peer, answer);
+        check.refresh(0);
+    }
+
+    /**
+     * Whether the core of {@code group} may see {@code message}. A member {@linkplain VotingRight#isOnItsOwn on its own} ignores leaders and
+     * candidates, and some {@link Acknowledgements} do not count. The network's threads call this for each Raft message.
+     */
+    public boolean admits(VotingGroup group, Message message) {
+        boolean isFromLeader = message instanceof Message.Heartbeat
+                || message instanceof Message.AppendRequest;
+        if ((isFromLeader || message instanceof Message.VoteRequest)
+                && group.votingRight().isOnItsOwn()) {
+            if (isFromLeader) {
+                var received = last.of(message.from());
+                host.nodeLoop().execute(() -> rivals.heardLeader(group, message.from(),
+                        received == null ? List.of() : received.introduction().addresses()));
+            }
+            return false;
+        }
+        return group.acknowledgements().counts(message, witness.lastReport(message.from()));
+    }
+
+    /** See {@link Acknowledgements#isIntact}. Any thread. */
+    public boolean isIntact(VotingGroup group, long peer) {
+        return group.acknowledgements().isIntact(peer, witness.lastReport(peer));
+    }
+
+    /** See {@link LossCheck#knowsMissingRun}. Any thread. */
+    public boolean knowsMissingRun(long peer) {
+        return check.knowsMissingRun(peer);
+    }
+}

@@ -1,0 +1,69 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Skips;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Compares the {@link SkippedEntries} of each group with the peers'. Members that skip different entries have different states. */
+final class PeerSkips {
+    /** Users' log settings may name this logger. */
+    private static final Logger LOGGER = System.getLogger(Introductions.class.getName());
+    private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the wrong member has"
+            + " made a snapshot since, start it with empty directories and GroupStart.JOIN";
+
+    private final Collection<GossipGroup> groups;
+    private final LastIntroductions last;
+
+    PeerSkips(Collection<GossipGroup> groups, LastIntroductions last) {
+        this.groups = groups;
+        this.last = last;
+    }
+
+    /** The entries that this member has skipped, and the groups in which it has applied an entry that {@code peer} skipped. Any thread. */
+    Skips ownFor(long peer) {
+        var received = last.of(peer);
+        Skips ofPeer = received == null ? Skips.NONE : received.introduction().skips();
+        Map<Long, Set<EntryId>> skipped = new TreeMap<>();
+        Set<Long> disputed = new TreeSet<>();
+        for (GossipGroup group : groups) {
+            Set<EntryId> own = group.skipped().skipped();
+            if (!own.isEmpty() && skipped.size() < Skips.GROUPS_MAX) {
+                skipped.put(group.id(), own);
+            }
+            if (disputed.size() < Skips.GROUPS_MAX
+                    && group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id()))) {
+                disputed.add(group.id());
+            }
+        }
+        return new Skips(skipped, disputed);
+    }
+
+    /** Stops each group in which too many peers differ from this member. Otherwise logs the first difference with {@code peer}. Node loop. */
+    void compare(long peer, Skips ofPeer) {
+        groups.forEach(group -> compare(group, peer, ofPeer));
+    }
+
+    private static void compare(GossipGroup group, long peer, Skips ofPeer) {
+        boolean hadDiffered = group.skipped().differs(peer);
+        Optional<String> failure = group.skipped().compare(peer,
+                ofPeer.disputed().contains(group.id()), ofPeer.skippedIn(group.id()),
+                group.parts().members().size());
+        if (failure.isPresent()) {
+            group.parts().failed().accept(new IllegalStateException("group " + group.id() + ": "
+                    + failure.get() + ADVICE));
+        } else if (!hadDiffered && group.skipped().differs(peer)) {
+            LOGGER.log(Level.ERROR, "members differ in the entries that they skip group="
+                    + group.id() + " member=" + Long.toHexString(group.parts().memberId())
+                    + " peer="
+                    + Long.toHexString(peer) + ADVICE);
+        }
+    }
+}

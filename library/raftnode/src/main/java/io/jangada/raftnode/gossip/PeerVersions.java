@@ -1,0 +1,36 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.raftnode.group.GroupParts;
+
+/** Knows the versions of the members' programs: see {@code RaftHostBuilder.version}. Thread-safe: it only reads. */
+public final class PeerVersions {
+    private final int own;
+    private final LastIntroductions last;
+
+    PeerVersions(int own, LastIntroductions last) {
+        this.own = own;
+        this.last = last;
+    }
+
+    int own() {
+        return own;
+    }
+
+    /** The version of {@code peer}; 0 if it has not introduced itself. */
+    public int of(long peer) {
+        var received = last.of(peer);
+        return received == null ? 0 : received.introduction().programVersion();
+    }
+
+    /** The lowest version among the members of {@code group}. A member that has not introduced itself counts as version 1. */
+    public int lowest(GroupParts group) {
+        int lowest = own;
+        for (long member : group.members()) {
+            if (member != group.memberId()) {
+                lowest = Math.min(lowest, Math.max(1, of(member)));
+            }
+        }
+        return lowest;
+    }
+}

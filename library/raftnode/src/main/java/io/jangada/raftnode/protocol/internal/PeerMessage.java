@@ -1,0 +1,249 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.protocol.internal;
+
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V1;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.membership.Electorate;
+import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
+import io.jangada.raftnode.wire.internal.MessageTable;
+import io.jangada.raftnode.wire.internal.MessageTable.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A message from one member to another, beside Raft's own. docs/protocol.md says who sends each kind, and when. Any message may be lost.
+ * Immutable.
+ *
+ * <p><b>A new kind of message goes here:</b> add a record and its row in {@link Tags}. The compiler then asks for its case in
+ * {@code PeerMessageHandler}, and a test asks for its row on the page. Older members ignore it. They also ignore a new field at the end of a
+ * message; read such a field only if {@link FieldReader#hasMore}.
+ *
+ * <p>Raft's {@code Message} takes no new kinds: it mirrors etcd's raftpb, and programs switch over it. The network is a layer below, and
+ * carries each of these messages as one {@linkplain Network#sendNote note}. The application is a layer above, and owns the body of a
+ * {@link Question}.
+ */
+public sealed interface PeerMessage {
+    /** The tag of each kind, and the first version that knows it. */
+    final class Tags {
+        /** With these tags, a leader of version 1 could let another member send its snapshots. */
+        public static final Set<Integer> RETIRED = Set.of(3, 4, 5);
+
+        public static final MessageTable<PeerMessage> TABLE = new MessageTable<>(RETIRED, List.of(
+                new Kind<>(1, V1, Introduction.class, Introduction::read),
+                new Kind<>(2, V1, RecoveryAnswer.class, RecoveryAnswer::read),
+                new Kind<>(6, V1, ProposalsRefused.class, ProposalsRefused::read),
+                new Kind<>(7, V1, Removed.class, Removed::read),
+                new Kind<>(8, V2, Question.class, Question::read),
+                new Kind<>(9, V2, Answer.class, Answer::read)));
+
+        private Tags() {}
+    }
+
+    /** Decodes a message; empty if its tag is unknown or a field is malformed. */
+    static Optional<PeerMessage> decode(Bytes bytes) {
+        return Tags.TABLE.decode(bytes);
+    }
+
+    /** The tag and the fields. */
+    default Bytes encode() {
+        return Tags.TABLE.encode(this, this::write);
+    }
+
+    /** Writes the fields, without the tag. */
+    void write(FieldWriter out);
+
+    /**
+     * The sender's state. It is the first message on each connection, and the sender repeats it at least once a second.
+     *
+     * @param report the sender's run and logs, for recovery
+     * @param addresses where the sender listens; empty if it does not know that yet
+     * @param programVersion see {@code RaftHostBuilder.version}
+     * @param fullDisks the groups for which the sender's disk is full; since version 2
+     * @param wallMillis the sender's time of day; 0 before version 2
+     * @param skips the entries that the sender has skipped; since version 2
+     * @param keepsUp whether none of the sender's state machines lags; false before version 3
+     * @param isLazy whether the sender is lazy in all its groups; false before version 3
+     */
+    record Introduction(Report report, List<HostPort> addresses, int programVersion,
+            GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp,
+            boolean isLazy) implements PeerMessage {
+
+        /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
+        private static final long UNUSED_ID = 1;
+
+        public Introduction {
+            addresses = List.copyOf(addresses);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            report.run().write(out);
+            report.follows().write(out);
+            report.asks().write(out);
+            out.map(report.durable(), out::entryId);
+            out.map(report.losses(), loss -> out.int64(loss.token()).flag(loss.wasVoter()));
+            out.sizedBytes(MemberAddresses.encode(List.of(new Member(UNUSED_ID, addresses))));
+            report.known().write(out);
+            out.int32(programVersion);
+            fullDisks.write(out);
+            out.int64(wallMillis);
+            skips.write(out);
+            out.flag(keepsUp);
+            out.flag(isLazy);
+        }
+
+        private static Introduction read(FieldReader in) {
+            Run run = Run.read(in);
+            Run follows = Run.read(in);
+            GroupSet asks = GroupSet.read(in);
+            var durable = in.map(GroupSet.COUNT_MAX, in::entryId);
+            var losses = in.map(GroupSet.COUNT_MAX, () -> new Report.Loss(in.int64(), in.flag()));
+            List<HostPort> addresses = readAddresses(in);
+            Run known = Run.read(in);
+            int programVersion = in.int32();
+            GroupSet fullDisks = in.hasMore() ? GroupSet.read(in) : GroupSet.NONE;
+            long wallMillis = in.hasMore() ? in.int64() : 0;
+            Skips skips = in.hasMore() ? Skips.read(in) : Skips.NONE;
+            boolean keepsUp = in.hasMore() && in.flag();
+            boolean isLazy = in.hasMore() && in.flag();
+            return new Introduction(new Report(run, follows, known, asks, durable, losses),
+                    addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy);
+        }
+
+        private static List<HostPort> readAddresses(FieldReader in) {
+            List<Member> members = MemberAddresses.decode(in.sizedBytes());
+            if (members.size() != 1) {
+                throw new MalformedFieldException(
+                        "addresses of " + members.size() + " members, not of 1");
+            }
+            return members.getFirst().addresses();
+        }
+    }
+
+    /**
+     * The answer to a {@link Report}: the sender's record of the receiver. The receiver compares it with its own disk.
+     *
+     * @param known the receiver's run that the sender has recorded; {@link Run#NONE} if there is none
+     * @param isAlive whether {@code known} is another run than the report's, and the sender has heard from it in the last three seconds
+     * @param promises for each group that the report asks about, the highest term and index that the receiver's earlier runs had
+     * @param voterIn the groups with a reported loss that the sender leads, and in which the receiver is a voter
+     * @param strangerIn the groups that have begun without the receiver, as far as the sender knows
+     * @param electorates by group, the voters, if they may have changed after the receiver's commit index
+     */
+    record RecoveryAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
+            Set<Long> voterIn,
+            Set<Long> strangerIn, Map<Long, Electorate> electorates) implements PeerMessage {
+
+        /** The most electorates in one answer. The receiver asks again about the groups in which it cannot vote yet. */
+        public static final int ELECTORATES_MAX = 100;
+        private static final int VOTERS_MAX = 1_000;
+
+        public RecoveryAnswer {
+            promises = Map.copyOf(promises);
+            voterIn = Set.copyOf(voterIn);
+            strangerIn = Set.copyOf(strangerIn);
+            electorates = Map.copyOf(electorates);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            known.write(out);
+            out.flag(isAlive);
+            out.map(promises, out::entryId);
+            out.set(voterIn, group -> out.int64(group).flag(true)); // No version uses the flag.
+            out.set(strangerIn, out::int64);
+            out.map(electorates, one -> out.int64(one.index()).set(one.voters(), out::int64));
+        }
+
+        private static RecoveryAnswer read(FieldReader in) {
+            Run known = Run.read(in);
+            boolean isAlive = in.flag();
+            var promises = in.map(GroupSet.COUNT_MAX, in::entryId);
+            var voterIn = in.map(GroupSet.COUNT_MAX, in::flag).keySet();
+            var strangerIn = in.set(GroupSet.COUNT_MAX, in::int64);
+            var electorates = in.map(GroupSet.COUNT_MAX,
+                    () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
+            return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates);
+        }
+    }
+
+    /**
+     * The sender has not appended these forwarded proposals, and never will. If this message is lost, the proposals time out.
+     *
+     * @param sequences the receiver's sequence numbers of the proposals; at most {@link #SEQUENCES_MAX}
+     */
+    record ProposalsRefused(long group, RefusalReason reason,
+            List<Long> sequences) implements PeerMessage {
+
+        public static final int SEQUENCES_MAX = 4_000;
+
+        public ProposalsRefused {
+            sequences = List.copyOf(sequences);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(group).int8(reason.code()).list(sequences, out::int64);
+        }
+
+        private static ProposalsRefused read(FieldReader in) {
+            return new ProposalsRefused(in.int64(), RefusalReason.of(in.int8()),
+                    in.list(SEQUENCES_MAX, in::int64));
+        }
+    }
+
+    /** The receiver was removed from {@code group}. The sender repeats this while the receiver reports a log of that group. */
+    record Removed(long group) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(group);
+        }
+
+        private static Removed read(FieldReader in) {
+            return new Removed(in.int64());
+        }
+    }
+
+    /**
+     * A question from the sender's application to the receiver's: see {@code RaftHost.ask}.
+     *
+     * @param number the sender's number for this question
+     * @param body the application's bytes, which the library never reads; at most {@link #BODY_BYTES_MAX}
+     */
+    record Question(long number, Bytes body) implements PeerMessage {
+        /** The room in a note after the tag and the number. */
+        public static final int BODY_BYTES_MAX = Network.NOTE_BYTES_MAX - 1 - Long.BYTES;
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).bytes(body);
+        }
+
+        private static Question read(FieldReader in) {
+            return new Question(in.int64(), in.rest());
+        }
+    }
+
+    /** The application's answer to the {@link Question} with this {@code number}. Its body has the same limit. */
+    record Answer(long number, Bytes body) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).bytes(body);
+        }
+
+        private static Answer read(FieldReader in) {
+            return new Answer(in.int64(), in.rest());
+        }
+    }
+}

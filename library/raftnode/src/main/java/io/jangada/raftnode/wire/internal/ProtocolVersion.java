@@ -1,0 +1,15 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.wire.internal;
+
+/**
+ * The versions of the messages between members: one for each release that added a kind or a field. Members do not send this version, because
+ * a receiver ignores the tags and the last fields that it does not know. It tells you which releases ignore a message.
+ */
+public enum ProtocolVersion {
+    /** Release ebb6afad. */
+    V1,
+    /** Release 33288d1e. */
+    V2,
+    /** The release after 33288d1e. */
+    V3
+}

@@ -1,0 +1,293 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.protocol.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.membership.Electorate;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.MessageTable;
+import io.jangada.raftnode.wire.internal.MessageTable.Kind;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of each message, compared with those of the releases; and bytes that are no message. */
+class PeerMessageTest {
+    private static final Map<String, Bytes> V1 = released("ebb6afad");
+    private static final Map<String, Bytes> V2 = released("33288d1e");
+
+    private static final Report REPORT = new Report(new Run(3, -9), new Run(2, 11), new Run(5, 1),
+            new GroupSet(Set.of(4L, 7L), true),
+            Map.of(1L, new EntryId(2, 3), 4L, new EntryId(5, 6)),
+            Map.of(4L, new Report.Loss(8, true)));
+    private static final List<HostPort> ADDRESSES = List.of(new HostPort("::1", 2380),
+            new HostPort("peer.example", 1));
+    private static final PeerMessage RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
+            Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
+            Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
+    private static final PeerMessage REMOVED = new PeerMessage.Removed(-7);
+    /** The kinds to which a later version can add fields. */
+    private static final List<PeerMessage> EXTENSIBLE = List.of(introduction(true, true),
+            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), REMOVED);
+
+    @Test
+    void messagesOfTheFirstVersionHaveTheBytesOfBothReleases() {
+        for (Map<String, Bytes> release : List.of(V1, V2)) {
+            assertEncoding(RECOVERY_ANSWER, sample(release, "recoveryAnswer"));
+            assertEncoding(REMOVED, sample(release, "removed"));
+            for (RefusalReason reason : RefusalReason.values()) {
+                assertEncoding(refused(reason), sample(release, "refused." + reason));
+            }
+        }
+    }
+
+    @Test
+    void questionsAndAnswersHaveTheBytesOfTheirRelease() {
+        assertEncoding(new PeerMessage.Question(-5, Bytes.utf8("who")), sample(V2, "question"));
+        assertEncoding(new PeerMessage.Answer(-5, Bytes.utf8("me")), sample(V2, "answer"));
+    }
+
+    @Test
+    void anIntroductionBeginsWithTheBytesOfEachRelease() {
+        assertEncoding(introduction(true, false), sample(V2, "introduction").concat(hex("0100")));
+        assertEncoding(introduction(false, true), sample(V2, "introduction").concat(hex("0001")));
+        assertThat(introduction(true, true).encode().toByteArray())
+                .startsWith(sample(V1, "introduction").toByteArray());
+    }
+
+    @Test
+    void fieldsThatAReleaseDoesNotSendGetTheirDefaults() {
+        assertThat(PeerMessage.decode(sample(V2, "introduction")))
+                .contains(introduction(false, false));
+        assertThat(PeerMessage.decode(sample(V1, "introduction"))).contains(
+                new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false));
+    }
+
+    @Test
+    void theTableNamesTheFirstReleaseThatSentEachTag() {
+        for (Kind<?> kind : PeerMessage.Tags.TABLE.kinds()) {
+            assertThat(tags(V1).contains(kind.tag())).as("%s in V1", kind.type())
+                    .isEqualTo(kind.since() == ProtocolVersion.V1);
+            assertThat(tags(V2).contains(kind.tag())).as("%s in V2", kind.type())
+                    .isEqualTo(kind.since().compareTo(ProtocolVersion.V2) <= 0);
+        }
+        assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
+                .hasSameElementsAs(PeerMessage.Tags.RETIRED);
+    }
+
+    @Test
+    void fieldsOfALaterVersionAreIgnored() {
+        for (PeerMessage message : EXTENSIBLE) {
+            assertThat(PeerMessage.decode(message.encode().concat(hex("07ff00"))))
+                    .contains(message);
+        }
+    }
+
+    @Test
+    void unknownAndRetiredTagsAreIgnored() {
+        List<Integer> known = PeerMessage.Tags.TABLE.kinds().stream().map(Kind::tag).toList();
+        IntStream.range(0, 256).filter(tag -> !known.contains(tag)).forEach(
+                tag -> assertThat(PeerMessage.decode(withByte(REMOVED.encode(), 0, tag)))
+                        .isEmpty());
+        for (int tag : PeerMessage.Tags.RETIRED) {
+            assertThat(PeerMessage.decode(sample(V1, "retired." + tag))).isEmpty();
+        }
+    }
+
+    @Test
+    void aRefusalForAnUnknownReasonIsIgnored() {
+        Bytes known = refused(RefusalReason.NO_LEADER).encode();
+        assertThat(PeerMessage.decode(withByte(known, 1 + Long.BYTES, 6))).isEmpty();
+    }
+
+    @Test
+    void aTruncatedMessageIsIgnored() {
+        for (PeerMessage message : List.of(RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER),
+                REMOVED,
+                new PeerMessage.Question(1, Bytes.EMPTY), new PeerMessage.Answer(1, Bytes.EMPTY))) {
+            assertThat(readablePrefixes(message)).as("%s", message).isEmpty();
+        }
+    }
+
+    @Test
+    void anIntroductionMayEndOnlyBeforeAnAddedField() {
+        int fullDisks = sample(V1, "introduction").size();
+        int wallMillis = fullDisks + 1 + Integer.BYTES + Long.BYTES;
+        int skips = wallMillis + Long.BYTES;
+        int keepsUp = sample(V2, "introduction").size();
+        assertThat(readablePrefixes(introduction(true, true)))
+                .containsExactly(fullDisks, wallMillis, skips, keepsUp, keepsUp + 1);
+    }
+
+    @Test
+    void damagedBytesAreIgnoredOrAreAnotherValidMessage() {
+        for (PeerMessage message : EXTENSIBLE) {
+            Bytes sound = message.encode();
+            for (int at = 0; at < sound.size(); at++) {
+                for (int value : new int[]{0, 1, 2, 0x7f, 0x80, 0xff}) {
+                    PeerMessage.decode(withByte(sound, at, value))
+                            .ifPresent(PeerMessageTest::assertFits);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aRefusalAboveItsLimitIsIgnored() {
+        int max = ProposalsRefused.SEQUENCES_MAX;
+        assertFits(new ProposalsRefused(7, RefusalReason.DISK_FULL, numbers(max)));
+        assertThat(PeerMessage.decode(
+                new ProposalsRefused(7, RefusalReason.DISK_FULL, numbers(max + 1)).encode()))
+                .isEmpty();
+    }
+
+    @Test
+    void theLargestIntroductionFitsAndALargerOneIsIgnored() {
+        assertFits(introductionOf(GroupSet.COUNT_MAX));
+        assertThat(PeerMessage.decode(introductionOf(GroupSet.COUNT_MAX + 1).encode())).isEmpty();
+    }
+
+    @Test
+    void theLargestQuestionFits() {
+        assertFits(new PeerMessage.Question(1,
+                Bytes.wrap(new byte[PeerMessage.Question.BODY_BYTES_MAX])));
+    }
+
+    @Test
+    void aTableRefusesATagThatIsTakenRetiredOrOutOfRange() {
+        var first = new Kind<>(1, ProtocolVersion.V1, Long.class, FieldReader::int64);
+        for (int tag : new int[]{0, 1, 3, 256}) {
+            var second = new Kind<>(tag, ProtocolVersion.V1, Integer.class, FieldReader::int32);
+            assertThatThrownBy(() -> new MessageTable<Number>(Set.of(3), List.of(first, second)))
+                    .hasMessageStartingWith("Integer has the tag " + tag);
+        }
+    }
+
+    @Test
+    void ofMoreGroupsThanFitNoneCountsAsSettled() {
+        Set<Long> groups = new TreeSet<>();
+        for (long group = 1; group <= GroupSet.COUNT_MAX + 1; group++) {
+            groups.add(group);
+        }
+        GroupSet some = GroupSet.of(groups);
+        assertThat(some.named()).hasSize(GroupSet.COUNT_MAX);
+        assertThat(some.mayContain(GroupSet.COUNT_MAX + 1)).isTrue();
+        groups.remove(1L);
+        GroupSet all = GroupSet.of(groups);
+        assertThat(all.named()).isEqualTo(groups);
+        assertThat(all.mayContain(1)).isFalse();
+    }
+
+    @Test
+    void aMemberVotesInAGroupThatItNamesAndDoesNotAskAbout() {
+        Report report = report(GroupSet.of(Set.of(2L)),
+                Map.of(1L, EntryId.ZERO, 2L, EntryId.ZERO, 4L, EntryId.ZERO),
+                Map.of(4L, new Report.Loss(1, true)));
+        assertThat(List.of(1L, 2L, 3L, 4L)).filteredOn(report::votes).containsExactly(1L);
+    }
+
+    private static void assertEncoding(PeerMessage message, Bytes bytes) {
+        assertThat(message.encode().toByteArray()).as("%s", message).inHexadecimal()
+                .isEqualTo(bytes.toByteArray());
+        assertThat(PeerMessage.decode(bytes)).contains(message);
+    }
+
+    private static void assertFits(PeerMessage message) {
+        assertThat(message.encode().size()).isLessThanOrEqualTo(Network.NOTE_BYTES_MAX);
+        assertThat(PeerMessage.decode(message.encode())).contains(message);
+    }
+
+    private static List<Integer> readablePrefixes(PeerMessage message) {
+        Bytes whole = message.encode();
+        return IntStream.range(0, whole.size())
+                .filter(size -> PeerMessage.decode(whole.slice(0, size)).isPresent()).boxed()
+                .toList();
+    }
+
+    private static PeerMessage introduction(boolean keepsUp, boolean isLazy) {
+        Skips skips = new Skips(Map.of(1L, Set.of(new EntryId(2, 1), new EntryId(1, 9))),
+                Set.of(7L));
+        return new Introduction(REPORT, ADDRESSES, 3, GroupSet.of(Set.of(4L)), 1234, skips, keepsUp,
+                isLazy);
+    }
+
+    /** An introduction with every field filled for so many groups. */
+    private static PeerMessage introductionOf(int groups) {
+        GroupSet all = GroupSet.of(Set.copyOf(numbers(groups)));
+        Map<Long, Set<EntryId>> skipped = byGroup(Skips.GROUPS_MAX,
+                numbers(GroupConfig.SKIPPED_ENTRIES_MAX).stream()
+                        .map(index -> new EntryId(1, index)).collect(Collectors.toSet()));
+        return new Introduction(
+                report(all, byGroup(groups, EntryId.ZERO),
+                        byGroup(groups, new Report.Loss(1, true))),
+                List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
+                new Skips(skipped, skipped.keySet()), true, true);
+    }
+
+    private static Report report(GroupSet asks, Map<Long, EntryId> durable,
+            Map<Long, Report.Loss> losses) {
+        return new Report(new Run(3, 4), Run.NONE, Run.NONE, asks, durable, losses);
+    }
+
+    private static PeerMessage refused(RefusalReason reason) {
+        return new ProposalsRefused(7, reason, List.of(9L, -2L));
+    }
+
+    private static <V> Map<Long, V> byGroup(int groups, V value) {
+        return numbers(groups).stream().collect(Collectors.toMap(group -> group, group -> value));
+    }
+
+    private static List<Long> numbers(int count) {
+        return LongStream.range(0, count).boxed().toList();
+    }
+
+    private static Bytes withByte(Bytes bytes, int at, int value) {
+        byte[] changed = bytes.toByteArray();
+        changed[at] = (byte) value;
+        return Bytes.wrap(changed);
+    }
+
+    private static List<Integer> tags(Map<String, Bytes> release) {
+        return release.values().stream().map(bytes -> (int) bytes.at(0)).toList();
+    }
+
+    private static Bytes sample(Map<String, Bytes> release, String name) {
+        return Objects.requireNonNull(release.get(name), name);
+    }
+
+    private static Map<String, Bytes> released(String release) {
+        Properties samples = new Properties();
+        try (InputStream in = PeerMessageTest.class.getResourceAsStream(release + ".properties")) {
+            samples.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return samples.stringPropertyNames().stream()
+                .collect(Collectors.toMap(name -> name, name -> hex(samples.getProperty(name))));
+    }
+
+    private static Bytes hex(String text) {
+        return Bytes.wrap(HexFormat.of().parseHex(text));
+    }
+}
