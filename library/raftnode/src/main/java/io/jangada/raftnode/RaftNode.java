@@ -157,8 +157,8 @@ public final class RaftNode<R> {
     }
 
     /**
-     * The steps of an entry on this member, in the order of their times. The member keeps about the last ten thousand steps of all
-     * entries. Empty unless the host is {@linkplain RaftHostBuilder#tracing tracing}.
+     * The steps of an entry on this member, in the order of their times. The member keeps only its latest steps, so under load early
+     * ones may be missing. Empty unless the host is {@linkplain RaftHostBuilder#tracing tracing}.
      *
      * @param index of the entry; 0 for the first entry that was appended after {@code sinceNanos}
      * @param sinceNanos a time before it was proposed, by the host's {@link Clock}

@@ -226,7 +226,7 @@ public final class WalWriter {
 
     private void drain() {
         scheduled.set(false);
-        inbox.drain(waiting::add);
+        inbox.drain(waiting::add, inbox.size()); // Without a limit, JCTools takes only 4,096.
         if (!full) {
             write();
         }

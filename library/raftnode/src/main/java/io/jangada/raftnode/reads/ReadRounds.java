@@ -142,7 +142,7 @@ public final class ReadRounds {
         }
         if (round == null && !inbox.isEmpty()) {
             List<Read> reads = new ArrayList<>();
-            inbox.drain(reads::add);
+            inbox.drain(reads::add, inbox.size()); // Without a limit, JCTools takes only 4,096.
             round = new Round(reads, ++rounds);
             ask(round);
         }
@@ -245,7 +245,7 @@ public final class ReadRounds {
 
     private void refuseAll(DropReason reason) {
         ReadResult refused = new ReadResult.Refused(reason, 0);
-        inbox.drain(read -> read.future().complete(refused));
+        inbox.drain(read -> read.future().complete(refused), inbox.size());
         if (round != null) {
             round.reads.forEach(read -> read.future().complete(refused));
             round = null;
