@@ -1,0 +1,170 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.wal.disk;
+
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file names of a {@link MemoryDisk} in two versions: the visible names, and the durable ones. A list of changes leads from the durable
+ * names to the visible ones. Guarded by its disk.
+ */
+final class MemoryNames {
+    private final TreeMap<Path, MemoryNode> names = new TreeMap<>();
+    private final TreeMap<Path, MemoryNode> durableNames = new TreeMap<>();
+    private final List<NameChange> nameChanges = new ArrayList<>();
+
+    /** One atomic change of names. */
+    private record NameChange(Path directory, List<Binding> bindings) {}
+
+    /** The new meaning of a name; {@code node} is null if the name is removed. */
+    private record Binding(Path path, @Nullable MemoryNode node) {}
+
+    boolean exists(Path path) {
+        return names.containsKey(path);
+    }
+
+    MemoryNode node(Path path) throws NoSuchFileException {
+        MemoryNode node = names.get(path);
+        if (node == null) {
+            throw new NoSuchFileException(path.toString());
+        }
+        return node;
+    }
+
+    List<String> list(Path directory) {
+        List<String> found = new ArrayList<>();
+        for (Path path : names.keySet()) {
+            if (directory.equals(path.getParent())) {
+                found.add(String.valueOf(path.getFileName()));
+            }
+        }
+        found.sort(null);
+        return List.copyOf(found);
+    }
+
+    long usedBytes() {
+        long used = 0;
+        for (MemoryNode node : names.values()) {
+            used += node.bytes();
+        }
+        return used;
+    }
+
+    MemoryNode create(Path path) throws FileAlreadyExistsException {
+        if (names.containsKey(path)) {
+            throw new FileAlreadyExistsException(path.toString());
+        }
+        MemoryNode node = new MemoryNode();
+        change(new NameChange(parent(path), List.of(new Binding(path, node))));
+        return node;
+    }
+
+    void rename(Path from, Path to) throws NoSuchFileException {
+        change(new NameChange(parent(from),
+                List.of(new Binding(from, null), new Binding(to, node(from)))));
+    }
+
+    void delete(Path path) {
+        change(new NameChange(parent(path), List.of(new Binding(path, null))));
+    }
+
+    private void change(NameChange change) {
+        apply(change, names);
+        nameChanges.add(change);
+    }
+
+    /** Makes the changes in {@code directory} durable. */
+    void sync(Path directory) {
+        nameChanges.removeIf(change -> {
+            boolean here = change.directory().equals(directory);
+            if (here) {
+                apply(change, durableNames);
+            }
+            return here;
+        });
+    }
+
+    void removeDurably(Path path) throws NoSuchFileException {
+        node(path);
+        names.remove(path);
+        durableNames.remove(path);
+    }
+
+    void putDurably(Path path, MemoryNode node) {
+        names.put(path, node);
+        durableNames.put(path, node);
+    }
+
+    /** Loses the unforced sectors and names that {@code tear} does not keep. Asks in the order that {@link Tear} promises. */
+    void crash(Tear tear) {
+        long nth = 0;
+        for (MemoryNode node : nodes()) {
+            nth = node.crash(tear, nth);
+        }
+        for (NameChange change : nameChanges) {
+            if (!tear.survives(nth)) {
+                break;
+            }
+            nth++;
+            apply(change, durableNames);
+        }
+        nameChanges.clear();
+        names.clear();
+        names.putAll(durableNames);
+    }
+
+    private List<MemoryNode> nodes() {
+        List<MemoryNode> nodes = new ArrayList<>(names.values());
+        for (MemoryNode node : durableNames.values()) {
+            if (!nodes.contains(node)) {
+                nodes.add(node);
+            }
+        }
+        return nodes;
+    }
+
+    /** A copy of the visible files, in which everything is durable. */
+    MemoryNames copy() {
+        return of(names, MemoryNode::copy);
+    }
+
+    /** A copy that has only the durable names and data. */
+    MemoryNames afterCrash() {
+        return of(durableNames, MemoryNode::afterCrash);
+    }
+
+    private static MemoryNames of(SortedMap<Path, MemoryNode> files,
+            UnaryOperator<MemoryNode> made) {
+        MemoryNames copy = new MemoryNames();
+        copy.names.putAll(files); // This copies one sorted map to another without comparing paths.
+        copy.names.replaceAll((path, file) -> made.apply(file));
+        copy.durableNames.putAll(copy.names);
+        return copy;
+    }
+
+    static Path parent(Path path) {
+        Path parent = path.getParent();
+        if (parent == null) {
+            throw new IllegalArgumentException("no directory in " + path);
+        }
+        return parent;
+    }
+
+    private static void apply(NameChange change, Map<Path, MemoryNode> target) {
+        for (Binding binding : change.bindings()) {
+            if (binding.node() == null) {
+                target.remove(binding.path());
+            } else {
+                target.put(binding.path(), binding.node());
+            }
+        }
+    }
+}
