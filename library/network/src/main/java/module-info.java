@@ -28,4 +28,5 @@ module io.jangada.network {
     // No API. The server needs them, and has no module name to which they could be limited.
     exports io.jangada.network.files.internal;
     exports io.jangada.network.internal;
+    exports io.jangada.network.pem.internal;
 }

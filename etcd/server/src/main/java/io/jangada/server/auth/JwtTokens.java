@@ -137,20 +137,14 @@ public final class JwtTokens implements Tokens {
     private static PublicKey checking(AuthConfig.Jwt config) throws ConfigException {
         Path file = config.publicKey().or(config::privateKey)
                 .orElseThrow(() -> new ConfigException(FLAG + "jwt needs a pub-key or priv-key"));
-        return PemKeys.read(FLAG, file).publicKey()
-                .orElseThrow(() -> new ConfigException(FLAG + file + " has no public key"));
+        return JwtKeyFiles.publicKey(FLAG, file);
     }
 
     private static Optional<PrivateKey> signing(AuthConfig.Jwt config) throws ConfigException {
         if (config.privateKey().isEmpty()) {
             return Optional.empty();
         }
-        Path file = config.privateKey().get();
-        Optional<PrivateKey> key = PemKeys.read(FLAG, file).privateKey();
-        if (key.isEmpty()) {
-            throw new ConfigException(FLAG + file + " has no private key");
-        }
-        return key;
+        return Optional.of(JwtKeyFiles.privateKey(FLAG, config.privateKey().get()));
     }
 
     private static String read(Path file) throws ConfigException {

@@ -25,7 +25,7 @@ final class RevokedSerials {
     static RevokedSerials read(List<Path> files) throws TlsFileException {
         Set<BigInteger> serials = new HashSet<>();
         for (Path file : files) {
-            for (X509CRL list : PemFiles.revocations(file)) {
+            for (X509CRL list : TlsFiles.revocations(file)) {
                 if (list.getRevokedCertificates() != null) {
                     list.getRevokedCertificates()
                             .forEach(one -> serials.add(one.getSerialNumber()));

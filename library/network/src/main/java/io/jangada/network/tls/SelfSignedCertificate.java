@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import io.jangada.network.pem.internal.Der;
 import io.netty.util.NetUtil;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -66,14 +66,14 @@ final class SystemAuthorities {
         Set<ByteBuffer> all = new LinkedHashSet<>();
         for (String one : file.isEmpty() ? files : List.of(file)) {
             if (Files.isReadable(Path.of(one))) {
-                all.addAll(PemFiles.encoded(Path.of(one)));
+                all.addAll(TlsFiles.encoded(Path.of(one)));
                 break;
             }
         }
         for (String one : directory.isEmpty()
                 ? directories
                 : Arrays.asList(directory.split(":", -1))) {
-            entries(Path.of(one)).forEach(entry -> all.addAll(PemFiles.encoded(entry)));
+            entries(Path.of(one)).forEach(entry -> all.addAll(TlsFiles.encoded(entry)));
         }
         return all.stream().map(SystemAuthorities::certificate).flatMap(Optional::stream).toList();
     }
@@ -83,7 +83,7 @@ final class SystemAuthorities {
         byte[] der = new byte[encoded.remaining()];
         encoded.duplicate().get(der);
         try {
-            return Optional.of(PemFiles.certificate(der));
+            return Optional.of(TlsFiles.certificate(der));
         } catch (CertificateException malformed) {
             return Optional.empty();
         }

@@ -49,7 +49,7 @@ public record TlsClient(Optional<Path> authorityFile, Optional<KeyFiles> keys, T
 
     private NamedTrustManager authorities() throws TlsFileException {
         if (authorityFile.isPresent()) {
-            return NamedTrustManager.of(PemFiles.authorities(authorityFile.get()));
+            return NamedTrustManager.of(TlsFiles.authorities(authorityFile.get()));
         }
         return NamedTrustManager.of(SystemAuthorities.all());
     }

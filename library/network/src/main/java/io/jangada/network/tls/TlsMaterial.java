@@ -32,8 +32,8 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
     static TlsMaterial load(PeerTls tls) throws TlsFileException {
         Shown acceptor = shown(new KeyFiles(tls.certificateFile(), tls.keyFile()));
         List<X509Certificate> authorities = switch (tls.trust()) {
-            case PeerTrust.Mutual mutual -> PemFiles.authorities(mutual.authorityFile());
-            case PeerTrust.AcceptorOnly only -> PemFiles.authorities(only.authorityFile());
+            case PeerTrust.Mutual mutual -> TlsFiles.authorities(mutual.authorityFile());
+            case PeerTrust.AcceptorOnly only -> TlsFiles.authorities(only.authorityFile());
             case PeerTrust.PublicAuthorities ignored ->
                 SystemAuthorities.all();
             case PeerTrust.Anyone ignored -> List.of();
@@ -69,8 +69,8 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
 
     /** Reads the files. Throws if the key does not belong to the certificate. Blocks. */
     static Shown shown(KeyFiles files) throws TlsFileException {
-        PrivateKey key = PemFiles.key(files.keyFile());
-        List<X509Certificate> chain = PemFiles.certificates(files.certificateFile());
+        PrivateKey key = TlsFiles.key(files.keyFile());
+        List<X509Certificate> chain = TlsFiles.certificates(files.certificateFile());
         requirePair(key, chain.getFirst(), files);
         return new Shown(key, chain);
     }

@@ -23,7 +23,7 @@ class CertificateNamesTest {
     void issue() throws Exception {
         tls = new TestAuthority(directory, "one").mutual("infra0", "a.example", "*.b.example",
                 "10.0.0.1");
-        certificate = PemFiles.certificates(tls.certificateFile()).get(0);
+        certificate = TlsFiles.certificates(tls.certificateFile()).get(0);
     }
 
     @Test

@@ -35,7 +35,7 @@ class SelfSignedTest {
         assertThat(SelfSigned.in(directory.resolve("tls"), HOSTS, clock)).isEqualTo(made);
         assertThat(Files.readAllBytes(made.certificateFile())).isEqualTo(before);
         assertThat(made.trust()).isEqualTo(new PeerTrust.Anyone());
-        X509Certificate certificate = PemFiles.certificates(made.certificateFile()).get(0);
+        X509Certificate certificate = TlsFiles.certificates(made.certificateFile()).get(0);
         assertThat(HOSTS).allMatch(host -> CertificateNames.isFor(host, certificate));
     }
 

@@ -99,7 +99,7 @@ public final class TestAuthority {
     public Path revoke(PeerTls tls) throws IOException {
         Date now = Date.from(Instant.now());
         var builder = new X509v2CRLBuilder(name, now);
-        builder.addCRLEntry(PemFiles.certificates(tls.certificateFile()).getFirst()
+        builder.addCRLEntry(TlsFiles.certificates(tls.certificateFile()).getFirst()
                 .getSerialNumber(), now, CRLReason.keyCompromise);
         try {
             return Files.write(directory.resolve("revoked.crl"), builder.build(

@@ -154,10 +154,10 @@ class TlsContextsTest {
         List<String> directories = List.of(more.toString());
 
         assertThat(SystemAuthorities.in(Map.of(), files, directories)).hasSize(2)
-                .containsAll(PemFiles.certificates(one)).containsAll(PemFiles.certificates(two));
+                .containsAll(TlsFiles.certificates(one)).containsAll(TlsFiles.certificates(two));
         assertThat(SystemAuthorities.in(
                 Map.of("SSL_CERT_FILE", two.toString(), "SSL_CERT_DIR", "/nowhere"), files,
-                directories)).containsExactlyElementsOf(PemFiles.certificates(two));
+                directories)).containsExactlyElementsOf(TlsFiles.certificates(two));
         assertThat(SystemAuthorities.in(Map.of(), List.of(), List.of())).isEmpty();
     }
 

@@ -200,7 +200,7 @@ class TlsOptionsTest {
     }
 
     private X509Certificate certificate(String name, String... hosts) throws Exception {
-        return PemFiles.certificates(authority.mutual(name, hosts).certificateFile()).getFirst();
+        return TlsFiles.certificates(authority.mutual(name, hosts).certificateFile()).getFirst();
     }
 
     private TlsContexts open(PeerTls tls) throws Exception {

@@ -35,7 +35,7 @@ class TrustedPathsTest {
             chain.addAll(certificates(a, "b", issuer));
         }
         TrustedPaths paths = new TrustedPaths(
-                PemFiles.certificates(new TestAuthority(directory, "trusted").file()),
+                TlsFiles.certificates(new TestAuthority(directory, "trusted").file()),
                 InstantSource.system());
 
         assertThatThrownBy(() -> paths.check(chain.toArray(X509Certificate[]::new),
@@ -45,6 +45,6 @@ class TrustedPathsTest {
 
     private static List<X509Certificate> certificates(TestAuthority issuer, String name, Wish wish)
             throws Exception {
-        return PemFiles.certificates(issuer.issue(name, wish).certificateFile());
+        return TlsFiles.certificates(issuer.issue(name, wish).certificateFile());
     }
 }

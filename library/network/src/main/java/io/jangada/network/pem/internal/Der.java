@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.network.tls;
+package io.jangada.network.pem.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,25 +9,26 @@ import java.util.Arrays;
 /**
  * Writes and takes apart values in DER (X.690, 8.1), as far as keys and a self-signed certificate
  * need it. The JDK parses and checks every result. A library for this would be twice as large as
- * all else that an embedder carries. Pure functions.
+ * all other dependencies of an embedding program. Pure functions.
  */
-final class Der {
-    static final int BIT_STRING = 0x03;
-    static final int OCTET_STRING = 0x04;
-    static final int UTC_TIME = 0x17;
-    static final int GENERALIZED_TIME = 0x18;
-    /** Add the number of a field whose value is wrapped. */
-    static final int EXPLICIT = 0xa0;
-    /** Add the number of a field whose value is plain bytes. */
-    static final int IMPLICIT = 0x80;
+public final class Der {
+    public static final int BIT_STRING = 0x03;
+    public static final int OCTET_STRING = 0x04;
+    public static final int UTC_TIME = 0x17;
+    public static final int GENERALIZED_TIME = 0x18;
+    /** The tag of field 0 if it wraps an encoded value. For another field, add its number. */
+    public static final int EXPLICIT = 0xa0;
+    /** The tag of field 0 if it has plain bytes. For another field, add its number. */
+    public static final int IMPLICIT = 0x80;
     private static final int INTEGER = 0x02;
-    private static final int SEQUENCE = 0x30;
+    static final int SEQUENCE = 0x30;
     private static final int LONG_FORM = 0x80;
     private static final int LENGTH_BYTES_MAX = 3;
 
     private Der() {}
 
-    static byte[] value(int tag, byte[]... contents) {
+    /** A value with {@code tag} and the joined {@code contents}. */
+    public static byte[] value(int tag, byte[]... contents) {
         var out = new ByteArrayOutputStream();
         out.write(tag);
         int length = Arrays.stream(contents).mapToInt(one -> one.length).sum();
@@ -44,19 +45,22 @@ final class Der {
         return out.toByteArray();
     }
 
-    static byte[] sequence(byte[]... values) {
+    /** A SEQUENCE of encoded values. */
+    public static byte[] sequence(byte[]... values) {
         return value(SEQUENCE, values);
     }
 
-    static byte[] integer(BigInteger number) {
+    /** An INTEGER. */
+    public static byte[] integer(BigInteger number) {
         return value(INTEGER, number.toByteArray());
     }
 
-    /** The contents of the first value with {@code tag} in {@code sequence}. */
-    static byte[] field(byte[] sequence, int tag) throws IOException {
+    /** The contents of the {@code nth} value with {@code tag} in {@code sequence}, counted from 0. */
+    static byte[] field(byte[] sequence, int tag, int nth) throws IOException {
+        int seen = 0;
         for (int at = Span.of(sequence, 0).from(); at < sequence.length;) {
             Span contents = Span.of(sequence, at);
-            if (Byte.toUnsignedInt(sequence[at]) == tag) {
+            if (Byte.toUnsignedInt(sequence[at]) == tag && seen++ == nth) {
                 return Arrays.copyOfRange(sequence, contents.from(), contents.to());
             }
             at = contents.to();

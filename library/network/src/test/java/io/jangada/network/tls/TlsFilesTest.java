@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys that BouncyCastle has written, read without it. */
-class PemFilesTest {
+class TlsFilesTest {
     @TempDir
     Path directory;
 
@@ -80,7 +80,14 @@ class PemFilesTest {
         refused("-----BEGIN PRIVATE KEY-----\n?\n-----END PRIVATE KEY-----", "not Base64");
     }
 
-    /** With curve and public key, as openssl writes it. */
+    @Test
+    void refusesAFileAboveTheLimit() {
+        refused("x".repeat(1 << 20), "no private key");
+        refused("x".repeat((1 << 20) + 1),
+                "1048577 bytes, which is too large; the limit is 1048576");
+    }
+
+    /** The key with its curve and its public key, as openssl writes it. */
     private static byte[] sec1(KeyPair pair) throws IOException {
         ECPrivateKey key = (ECPrivateKey) pair.getPrivate();
         var shown = new DERBitString(SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded())
@@ -100,7 +107,7 @@ class PemFilesTest {
     }
 
     private PrivateKey read(String text) throws IOException {
-        return PemFiles.key(Files.writeString(directory.resolve("key.pem"), text));
+        return TlsFiles.key(Files.writeString(directory.resolve("key.pem"), text));
     }
 
     private void refused(String text, String reason) {

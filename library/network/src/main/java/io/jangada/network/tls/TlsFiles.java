@@ -1,14 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import io.jangada.network.files.internal.Denial;
+import io.jangada.network.pem.internal.KeyDecoder;
+import io.jangada.network.pem.internal.PemBlock;
+import io.jangada.network.pem.internal.PemFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
@@ -20,22 +18,21 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads certificates and keys from PEM files. Pure functions over the file system; they block. */
-final class PemFiles {
-    private static final long FILE_BYTES_MAX = 1 << 20;
+/** Takes the certificates, keys and revocation lists for TLS from their files. Thread-safe; reading a file blocks. */
+final class TlsFiles {
     private static final String X509 = "X.509";
 
-    private PemFiles() {}
+    private TlsFiles() {}
 
     /**
      * The certificates in {@code file}, in their order; at least one. Other content of the file is
      * ignored.
      */
     static List<X509Certificate> certificates(Path file) throws TlsFileException {
-        byte[] bytes = read(file);
+        PemFile content = read(file);
         List<X509Certificate> certificates;
         try {
-            certificates = certificates(bytes);
+            certificates = certificates(content);
         } catch (IOException | CertificateException | RuntimeException e) {
             throw new TlsFileException(file, "not a certificate: " + e.getMessage(), e);
         }
@@ -45,7 +42,7 @@ final class PemFiles {
         return certificates;
     }
 
-    /** As {@link #certificates(Path)}, for authorities whose limits this process can check. */
+    /** Like {@link #certificates(Path)}, but refuses an authority with limits that this process cannot check. */
     static List<X509Certificate> authorities(Path file) throws TlsFileException {
         List<X509Certificate> authorities = certificates(file);
         try {
@@ -62,7 +59,7 @@ final class PemFiles {
     static List<ByteBuffer> encoded(Path file) {
         List<ByteBuffer> certificates = new ArrayList<>();
         try {
-            for (PemBlock block : PemBlock.allOf(read(file))) {
+            for (PemBlock block : read(file).blocks()) {
                 if (block.type().equals(PemBlock.CERTIFICATE)) {
                     certificates.add(ByteBuffer.wrap(block.content()));
                 }
@@ -73,18 +70,18 @@ final class PemFiles {
         return certificates;
     }
 
-    private static List<X509Certificate> certificates(byte[] bytes)
+    private static List<X509Certificate> certificates(PemFile content)
             throws IOException, CertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
-        if (!new String(bytes, StandardCharsets.ISO_8859_1).contains(PemBlock.BEGIN)) {
+        if (!content.isPem()) {
             for (Certificate one : CertificateFactory.getInstance(X509)
-                    .generateCertificates(new ByteArrayInputStream(bytes))) {
+                    .generateCertificates(content.stream())) {
                 // The file has DER certificates or none.
                 certificates.add((X509Certificate) one);
             }
             return List.copyOf(certificates);
         }
-        for (PemBlock block : PemBlock.allOf(bytes)) {
+        for (PemBlock block : content.blocks()) {
             if (block.type().equals(PemBlock.CERTIFICATE)) {
                 certificates.add(certificate(block.content()));
             }
@@ -99,10 +96,10 @@ final class PemFiles {
 
     /** The certificate revocation lists in {@code file}, PEM or DER; at least one. */
     static List<X509CRL> revocations(Path file) throws TlsFileException {
-        byte[] bytes = read(file);
+        PemFile content = read(file);
         var lists = new ArrayList<X509CRL>();
         try {
-            CertificateFactory.getInstance(X509).generateCRLs(new ByteArrayInputStream(bytes))
+            CertificateFactory.getInstance(X509).generateCRLs(content.stream())
                     .forEach(one -> lists.add((X509CRL) one));
         } catch (CertificateException | CRLException e) {
             throw new TlsFileException(file, "not a list of revoked certificates: "
@@ -117,36 +114,21 @@ final class PemFiles {
     /** The first private key in {@code file}. */
     static PrivateKey key(Path file) throws TlsFileException {
         // The same file may also have curve parameters or a certificate.
-        PemBlock block = PemBlock.allOf(read(file)).stream()
-                .filter(one -> one.type().endsWith(PemBlock.PRIVATE_KEY)).findFirst()
+        PemBlock block = read(file).blocks().stream()
+                .filter(PemBlock::isPrivateKey).findFirst()
                 .orElseThrow(() -> new TlsFileException(file, "no private key in it"));
-        if (block.isEncrypted()) {
-            throw new TlsFileException(file,
-                    "the key is encrypted, and nobody is there to ask for a password");
-        }
         try {
-            return PrivateKeys.of(block);
-        } catch (IOException | RuntimeException e) {
-            // The JDK throws unchecked exceptions for some malformed keys.
-            throw new TlsFileException(file, "not a private key: " + e.getMessage(), e);
+            return KeyDecoder.privateKey(block);
+        } catch (IOException e) {
+            throw new TlsFileException(file, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static byte[] read(Path file) throws TlsFileException {
+    private static PemFile read(Path file) throws TlsFileException {
         try {
-            long bytes = Files.size(file);
-            if (bytes > FILE_BYTES_MAX) {
-                throw new TlsFileException(file, bytes + " bytes, which is too large");
-            }
-            return Files.readAllBytes(file);
-        } catch (TlsFileException e) {
-            throw e;
-        } catch (NoSuchFileException e) {
-            throw new TlsFileException(file, "no such file", e);
-        } catch (AccessDeniedException e) {
-            throw new TlsFileException(file, Denial.reason(file, List.of()), e);
+            return PemFile.read(file);
         } catch (IOException e) {
-            throw new TlsFileException(file, "cannot be read: " + e.getMessage(), e);
+            throw new TlsFileException(file, String.valueOf(e.getMessage()), e);
         }
     }
 }
