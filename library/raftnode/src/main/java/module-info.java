@@ -1,5 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /** The library for embedding: hosts, groups, and the state machines they replicate. */
+@SuppressWarnings("module") // The server is built after this module.
 module io.jangada.raftnode {
     // Annotations for compilers and readers; nothing looks at them at run time.
     requires static org.jspecify;
@@ -16,4 +17,5 @@ module io.jangada.raftnode {
     // No API. The server needs them, and has no module name to which they could be limited.
     exports io.jangada.raftnode.internal;
     exports io.jangada.raftnode.trace.internal;
+    exports io.jangada.raftnode.wire.internal to io.jangada.server;
 }

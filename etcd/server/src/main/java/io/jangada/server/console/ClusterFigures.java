@@ -13,6 +13,7 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.apply.Members;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,15 +30,12 @@ import java.util.concurrent.CompletableFuture;
  */
 record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
 
-    /** The first byte of the question. The questions to the leader begin with smaller numbers. */
-    private static final byte KIND = 'C';
-    private static final Bytes QUESTION = Bytes.wrap(new byte[]{KIND});
     static final Duration PATIENCE = Duration.ofMillis(800);
 
-    /** Answers the questions of other members' consoles, and passes all other questions to {@code others}. */
+    /** Answers {@link ServerQuestion.Figures}, and passes all other questions to {@code others}. */
     static Answerer answerer(MemberFigures own, Answerer others) {
         return (from, question, reply) -> {
-            if (question.size() == 1 && question.at(0) == KIND) {
+            if (ServerQuestion.decode(question).orElse(null) instanceof ServerQuestion.Figures) {
                 var unusedEnd = own.whole().thenAccept(figures -> {
                     Bytes answer = Bytes.utf8(figures.toString());
                     if (answer.size() <= RaftHost.QUESTION_BYTES_MAX) {
@@ -84,11 +82,12 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
         if (member == own.member().memberId()) {
             return own.whole();
         }
-        return peers.ask(member, QUESTION, PATIENCE).thenApply(result -> switch (result) {
-            case AskResult.Answered(Bytes answer) -> parsed(answer);
-            case AskResult.Refused ignored -> new JsonObject();
-            case AskResult.Unknown ignored -> new JsonObject();
-        });
+        return peers.ask(member, new ServerQuestion.Figures().encode(), PATIENCE)
+                .thenApply(result -> switch (result) {
+                    case AskResult.Answered(Bytes answer) -> parsed(answer);
+                    case AskResult.Refused ignored -> new JsonObject();
+                    case AskResult.Unknown ignored -> new JsonObject();
+                });
     }
 
     private static JsonObject parsed(Bytes answer) {

@@ -69,7 +69,7 @@ public final class Console {
     /**
      * Connects the console to the started member. Must be called once.
      *
-     * @param others answers all questions of other members that do not come from their consoles
+     * @param others answers all questions of other members except the one for this member's figures
      * @return answers all questions of other members
      */
     public Answerer attach(LocalMember member, Network network, Answerer others) {
@@ -77,7 +77,7 @@ public final class Console {
                 GroupCondition.of(member.node()::addObserver));
         figures = own;
         member.node().addObserver(events);
-        return ClusterFigures.answerer(own, LastElection.answerer(own.group(), others));
+        return ClusterFigures.answerer(own, others);
     }
 
     /** Answers pages from now on. {@code access} knows their users. Must be called once, after {@link #attach}. */

@@ -6,11 +6,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.reflect.TypeToken;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.internal.GroupCondition;
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.Inside;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.internal.Step;
@@ -30,21 +30,8 @@ import java.util.concurrent.CompletableFuture;
  */
 record LastElection(LocalMember member, GroupCondition group, Peers peers) {
 
-    private static final Bytes QUESTION = Bytes.utf8("E");
     private static final Type STEPS = TypeToken.getParameterized(List.class, ElectionStep.class)
             .getType();
-
-    /** Answers this question of other members, and passes all other questions to {@code others}. */
-    static Answerer answerer(GroupCondition group, Answerer others) {
-        return (from, question, reply) -> {
-            if (question.equals(QUESTION)) {
-                var unusedEnd = group.inside().thenAccept(
-                        inside -> reply.accept(Bytes.utf8(new Gson().toJson(inside.elections()))));
-            } else {
-                others.answer(from, question, reply);
-            }
-        };
-    }
 
     /** The winner, the term and the steps; an empty object if no member that answers remembers an election that it won. */
     CompletableFuture<JsonObject> json() {
@@ -70,7 +57,8 @@ record LastElection(LocalMember member, GroupCondition group, Peers peers) {
         if (voter == member.memberId()) {
             return group.inside().thenApply(Inside::elections);
         }
-        return peers.ask(voter, QUESTION, ClusterFigures.PATIENCE)
+        return peers
+                .ask(voter, new ServerQuestion.ElectionSteps().encode(), ClusterFigures.PATIENCE)
                 .thenApply(result -> result instanceof AskResult.Answered(Bytes answer)
                         ? parsed(answer)
                         : List.of());

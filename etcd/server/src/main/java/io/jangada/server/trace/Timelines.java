@@ -8,6 +8,8 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.TraceStep;
+import io.jangada.server.internal.protocol.PeerSteps;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.Step;
 import java.time.Duration;
@@ -31,7 +33,6 @@ import java.util.random.RandomGenerator;
  * for the console. Thread-safe.
  */
 public final class Timelines {
-    static final Duration PATIENCE = Duration.ofMillis(500);
     /** The wait after the answer, because slower members acknowledge an entry later. Their steps belong to the timeline, too. */
     private static final long LATE_STEPS_NANOS = Duration.ofMillis(20).toNanos();
     /** The shortest time between two timelines of slow requests. It limits the work on an overloaded member. */
@@ -121,11 +122,21 @@ public final class Timelines {
         }), LATE_STEPS_NANOS);
     }
 
-    /** Answers other members that ask this one for its steps. {@code others} answers all other questions. */
+    /**
+     * Answers other members that ask this one for its steps. {@code others} answers all other questions.
+     *
+     * @deprecated the server answers these questions without this method
+     */
+    @Deprecated
     public Answerer answerer(Answerer others) {
-        return (from, question, reply) -> PeerSteps.decode(question).ifPresentOrElse(
-                steps -> reply.accept(steps.answer(node, from, clock.nanos())),
-                () -> others.answer(from, question, reply));
+        return (from, question, reply) -> {
+            if (ServerQuestion.decode(question)
+                    .orElse(null) instanceof ServerQuestion.TraceSteps asked) {
+                reply.accept(new PeerSteps(node, clock).answer(from, asked));
+            } else {
+                others.answer(from, question, reply);
+            }
+        };
     }
 
     /** The steps of this member and of the leader, which may be the same, by this member's clock. */
@@ -163,11 +174,12 @@ public final class Timelines {
 
     /* Empty if the member does not answer. What it has forwarded meanwhile belongs to other requests. */
     private CompletableFuture<List<TraceStep>> ask(long member, Finished call, long at) {
-        PeerSteps question = new PeerSteps(call.notes().way() == RequestTrace.Way.READ, at,
+        var question = new ServerQuestion.TraceSteps(call.notes().way() == RequestTrace.Way.READ,
+                at,
                 clock.nanos() - call.received().nanos());
-        return peers.ask(member, question.encode(), PATIENCE)
+        return peers.ask(member, question.encode(), PeerSteps.PATIENCE)
                 .thenApply(result -> result instanceof AskResult.Answered(Bytes answer)
-                        ? PeerSteps.steps(answer).stream()
+                        ? PeerSteps.decode(answer).stream()
                                 .filter(step -> step.kind() != TraceStep.Kind.FORWARDED).toList()
                         : List.of());
     }

@@ -10,6 +10,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.console.Console;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.protocol.ServerQuestionHandler;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.member.LocalMember;
@@ -34,7 +35,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
                 shared.threads().clock(), new SecureRandom());
         LazyMember lazy = new LazyMember(member.node(), loop);
-        Answerer answerer = timelines.answerer(console.attach(member, host.network(), desk));
+        Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(), desk,
+                console.attach(member, host.network(), ServerQuestionHandler.SILENT));
         host.answerWith((from, question, reply) -> {
             var unusedEnd = lazy.read(); // The console and traces show what this member does.
             answerer.answer(from, question, reply);
