@@ -130,12 +130,12 @@ final class LoopbackNetwork implements Network {
         }));
     }
 
-    /** Notes that the connection to {@code peer} is broken. */
+    /** Records that the connection to {@code peer} is broken. */
     synchronized void lose(long peer) {
         met.remove(peer);
     }
 
-    /** Notes that {@code peer} has closed its network. Tells the listener if they were connected. */
+    /** Records that {@code peer} has closed its network. Tells the listener if they were connected. */
     void findGone(long peer) {
         synchronized (this) {
             if (!met.remove(peer) || !admits(peer)) {

@@ -43,8 +43,9 @@ public interface Network extends AutoCloseable {
     void send(long group, Message message);
 
     /**
-     * Sends a note to a peer. Notes are messages between hosts, independent of their groups. Never
-     * blocks. If the peer is disconnected or does not read, the note is dropped without a report.
+     * Sends a note to a peer. A note is a few bytes from one host to another; it belongs to no group, and the network does not read it. A
+     * {@code RaftHost} sends its own messages as notes, so its application uses {@code RaftHost.ask} instead. Never blocks. If the peer is
+     * disconnected or does not read, the note is dropped without a report.
      *
      * @param note at most {@link #NOTE_BYTES_MAX}
      * @throws IllegalArgumentException if the note is larger

@@ -89,14 +89,14 @@ public final class Membership {
     /**
      * Like {@link #addLearner(Member)}.
      *
-     * @param note data for the state machine, which gets it with the change: see {@link #note}
+     * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
-    public CompletableFuture<ChangeResult> addLearner(Member member, Bytes note) {
+    public CompletableFuture<ChangeResult> addLearner(Member member, Bytes attachment) {
         return begin(List.of(
                 MembershipSteps.check(view -> view.isMember(member.id())
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, member.id())
                         : Optional.empty()),
-                change(ConfChangeType.ADD_LEARNER_NODE, member, note), settled()));
+                change(ConfChangeType.ADD_LEARNER_NODE, member, attachment), settled()));
     }
 
     /**
@@ -104,11 +104,11 @@ public final class Membership {
      * change the addresses in each of them: otherwise the other groups restore the old address at
      * their next start or snapshot.
      *
-     * @param note data for the state machine, which gets it with the change: see {@link #note}
+     * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
-    public CompletableFuture<ChangeResult> update(Member member, Bytes note) {
+    public CompletableFuture<ChangeResult> update(Member member, Bytes attachment) {
         return begin(List.of(MembershipSteps.check(view -> unlessMember(view, member.id())),
-                change(ConfChangeType.UPDATE_NODE, member, note)));
+                change(ConfChangeType.UPDATE_NODE, member, attachment)));
     }
 
     /**
@@ -211,7 +211,7 @@ public final class Membership {
 
     /** The data that {@code change} has for the state machine; may be empty. */
     public static Bytes note(ConfChange change) {
-        return MemberAddresses.note(change.context());
+        return MemberAddresses.attachment(change.context());
     }
 
     /**
@@ -220,11 +220,11 @@ public final class Membership {
      * place in the log. The state machine gets it as a {@link ConfChange.V1}. No caller waits for
      * its result.
      *
-     * @param note data for the state machine: see {@link #note}
+     * @param attachment data for the state machine: see {@link #note}
      */
-    public static Entry entry(EntryId id, ConfChangeType type, Member member, Bytes note) {
+    public static Entry entry(EntryId id, ConfChangeType type, Member member, Bytes attachment) {
         ConfChange change = ConfChangeEntries.seal(new ConfChange.V1(0, single(type, member.id()),
-                MemberAddresses.encode(List.of(member), note)), 0, id.index());
+                MemberAddresses.encode(List.of(member), attachment)), 0, id.index());
         return new Entry(id.term(), id.index(), change.entryType(), ConfChangeCodec.encode(change));
     }
 
@@ -262,10 +262,10 @@ public final class Membership {
         return propose(view -> Optional.of(change));
     }
 
-    private Step change(ConfChangeType type, Member member, Bytes note) {
+    private Step change(ConfChangeType type, Member member, Bytes attachment) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.AUTO,
                 List.of(single(type, member.id())),
-                MemberAddresses.encode(List.of(member), note));
+                MemberAddresses.encode(List.of(member), attachment));
         return propose(view -> Optional.of(change));
     }
 
@@ -366,7 +366,7 @@ public final class Membership {
         }
     }
 
-    /** Notes that a peer has reported this member as removed. */
+    /** Records that a peer has reported this member as removed. */
     void removed() {
         removed = true;
         look();

@@ -216,7 +216,7 @@ public final class RaftHostBuilder {
      * Returns a host that touches no disk and no port until {@link RaftHost#open}. Use it in a container that first connects its
      * objects and then starts them. Do not change this builder until the host is open.
      *
-     * <p>Until then, {@link RaftHost#start}, {@link RaftHost#answerWith} and {@link RaftNode#addObserver} only note their arguments. A call
+     * <p>Until then, {@link RaftHost#start}, {@link RaftHost#answerWith} and {@link RaftNode#addObserver} only keep their arguments. A call
      * that needs the open host or a running group opens the host at once, and logs a warning. Such a call throws an
      * {@link java.io.UncheckedIOException} if the opening fails, and an {@link IllegalStateException} if the host was closed before.
      *

@@ -25,8 +25,8 @@ public interface RaftObserver {
     default void roleChanged(RoleName role, long term) {}
 
     /**
-     * The membership has changed. Called by the apply loop, after the state machine has taken note
-     * of the change. The network already has the peers that {@link Membership} added and those of a
+     * The membership has changed. Called by the apply loop, after the state machine has received
+     * the change. The network already has the peers that {@link Membership} added and those of a
      * snapshot. If you change the membership in another way, add the peers to the network here.
      *
      * @param change the applied change, with the proposer's context; empty if a snapshot

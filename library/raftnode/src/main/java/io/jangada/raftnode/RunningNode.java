@@ -510,7 +510,7 @@ final class RunningNode<R> {
         return parts.peers().roster();
     }
 
-    /** Notes that {@code peer} has reported this member as removed; any thread. */
+    /** Records that {@code peer} has reported this member as removed; any thread. */
     void removedBy(long peer) {
         parts.nodeLoop().execute(() -> {
             membership.removed();

@@ -63,7 +63,7 @@ public interface StateMachine<R> {
     List<R> apply(List<Command> batch);
 
     /**
-     * Takes note of a change of membership that is now in force.
+     * Receives a change of membership that is now in force.
      *
      * @param change the proposed change, with the proposer's context; it has no steps if the
      *     group left a joint configuration or the change had no effect

@@ -53,10 +53,10 @@ class MemberAddressesTest {
     void aNoteGoesWithTheAddresses() {
         Bytes noted = MemberAddresses.encode(List.of(FOURTH), Bytes.utf8("a note"));
         assertThat(MemberAddresses.decode(noted)).containsExactly(FOURTH);
-        assertThat(MemberAddresses.note(noted)).isEqualTo(Bytes.utf8("a note"));
-        assertThat(MemberAddresses.note(MemberAddresses.encode(List.of(FOURTH))))
+        assertThat(MemberAddresses.attachment(noted)).isEqualTo(Bytes.utf8("a note"));
+        assertThat(MemberAddresses.attachment(MemberAddresses.encode(List.of(FOURTH))))
                 .isEqualTo(Bytes.EMPTY);
-        assertThat(MemberAddresses.note(Bytes.utf8("a context of the caller's own")))
+        assertThat(MemberAddresses.attachment(Bytes.utf8("a context of the caller's own")))
                 .isEqualTo(Bytes.EMPTY);
     }
 

@@ -12,7 +12,7 @@ import io.jangada.raftnode.Membership;
 import java.util.Optional;
 
 /**
- * Updates the stored list of members after a change of membership. The change's note has the member's addresses, and whether it was added
+ * Updates the stored list of members after a change of membership. The change's attachment has the member's addresses, and whether it was added
  * as a learner. A member that lost its data becomes a learner until it has caught up; the list still shows it as a voter meanwhile.
  *
  * <p>A {@link ConfChange.V1} comes from the log of an imported etcd. etcd adds a voter in one step, and keeps the alarms of a removed
@@ -48,14 +48,14 @@ final class MemberChanges {
         }
     }
 
-    /* All members ignore an invalid note in the same way. */
+    /* All members ignore an invalid attachment in the same way. */
     private static Optional<Member> noted(ConfChange change) {
-        Bytes note = Membership.note(change);
-        if (note.isEmpty()) {
+        Bytes attachment = Membership.note(change);
+        if (attachment.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(Member.parseFrom(note.asByteBuffer()));
+            return Optional.of(Member.parseFrom(attachment.asByteBuffer()));
         } catch (InvalidProtocolBufferException malformed) {
             return Optional.empty();
         }

@@ -153,12 +153,13 @@ public final class ClusterChanges {
         return switch (change) {
             case ClusterChange.Add(long id, PeerUrls urls, boolean isLearner) -> membership
                     .addLearner(new io.jangada.raftnode.Member(id, urls.addresses()),
-                            note(id, urls, isLearner));
+                            attachment(id, urls, isLearner));
             case ClusterChange.Remove(long id) -> rules.isStrict()
                     ? membership.remove(id)
                     : removeUnchecked(id);
             case ClusterChange.Update(long id, PeerUrls urls) -> membership.update(
-                    new io.jangada.raftnode.Member(id, urls.addresses()), note(id, urls, false));
+                    new io.jangada.raftnode.Member(id, urls.addresses()),
+                    attachment(id, urls, false));
             case ClusterChange.Promote(long id) -> promote(id);
         };
     }
@@ -176,7 +177,7 @@ public final class ClusterChanges {
                                         "member " + Long.toHexString(id) + " is not near")));
     }
 
-    private static Bytes note(long id, PeerUrls urls, boolean isLearner) {
+    private static Bytes attachment(long id, PeerUrls urls, boolean isLearner) {
         return Bytes.wrap(Member.newBuilder().setID(id).setRaftAttributes(RaftAttributes
                 .newBuilder().addAllPeerUrls(urls.texts()).setIsLearner(isLearner)).build()
                 .toByteArray());

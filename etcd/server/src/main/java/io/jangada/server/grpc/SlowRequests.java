@@ -87,8 +87,8 @@ public final class SlowRequests implements ServerInterceptor {
                 .get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress local) {
             measured.sample.receivedAt(local);
         }
-        ServerCall.Listener<A> listener = measured.notes != RequestTrace.NONE
-                ? Contexts.interceptCall(measured.notes.context(), measured, headers, next)
+        ServerCall.Listener<A> listener = measured.requestTrace != RequestTrace.NONE
+                ? Contexts.interceptCall(measured.requestTrace.context(), measured, headers, next)
                 : next.startCall(measured, headers);
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
@@ -109,7 +109,7 @@ public final class SlowRequests implements ServerInterceptor {
         private final boolean isForConsole;
         private final Sampler.@Nullable Sample sample;
         /** {@link RequestTrace#NONE} unless the call is wanted, sampled or for the console. */
-        private final RequestTrace notes;
+        private final RequestTrace requestTrace;
         private @Nullable Object request;
         private @Nullable Object response;
 
@@ -119,7 +119,7 @@ public final class SlowRequests implements ServerInterceptor {
             this.isWanted = isWanted;
             this.isForConsole = isForConsole;
             this.sample = sample;
-            notes = isWanted || isForConsole || sample != null
+            requestTrace = isWanted || isForConsole || sample != null
                     ? new RequestTrace()
                     : RequestTrace.NONE;
         }
@@ -128,8 +128,8 @@ public final class SlowRequests implements ServerInterceptor {
         public void sendMessage(B message) {
             response = message;
             super.sendMessage(message);
-            if (notes != RequestTrace.NONE) {
-                notes.answer(Moment.here(nanos.getAsLong()));
+            if (requestTrace != RequestTrace.NONE) {
+                requestTrace.answer(Moment.here(nanos.getAsLong()));
             }
         }
 
@@ -140,7 +140,7 @@ public final class SlowRequests implements ServerInterceptor {
             }
             long took = nanos.getAsLong() - begunNanos;
             boolean isSlow = took > slowNanos;
-            if (timelines != null && (isSlow || notes != RequestTrace.NONE)) {
+            if (timelines != null && (isSlow || requestTrace != RequestTrace.NONE)) {
                 makeTimelines(timelines, took, status, trailers);
             }
             if (isSlow || LOGGER.isDebugEnabled()) {
@@ -151,7 +151,9 @@ public final class SlowRequests implements ServerInterceptor {
         }
 
         private void makeTimelines(Timelines made, long took, Status status, Metadata trailers) {
-            RequestTrace known = notes == RequestTrace.NONE ? RequestTrace.current() : notes;
+            RequestTrace known = requestTrace == RequestTrace.NONE
+                    ? RequestTrace.current()
+                    : requestTrace;
             RequestTrace taken = known == RequestTrace.NONE ? new RequestTrace() : known;
             taken.close(status);
             Finished call = finished(took, taken);

@@ -11,7 +11,7 @@ import java.time.Instant;
  * @param received when the request arrived
  * @param ended when the answer was complete
  * @param day the time of day at which the request arrived
- * @param notes the notes about the request
+ * @param notes the times that this member has recorded for the request
  */
 public record Finished(String method, String content, Moment received, Moment ended, Instant day,
         RequestTrace notes) {}

@@ -25,18 +25,19 @@ record RequestSteps(Finished call, long self, LongFunction<String> names) {
      * @param recorded the steps of each member, by the clock of {@code self}
      */
     List<Step> of(Map<Long, List<TraceStep>> recorded) {
-        RequestTrace notes = call.notes();
+        RequestTrace requestTrace = call.notes();
         List<Step> steps = new ArrayList<>();
         steps.add(own("received", call.received()));
-        if (notes.way() == RequestTrace.Way.PROPOSAL) {
-            steps.add(own("proposed", notes.begun()));
+        if (requestTrace.way() == RequestTrace.Way.PROPOSAL) {
+            steps.add(own("proposed", requestTrace.begun()));
         }
         recorded.forEach((member, taken) -> taken.forEach(step -> steps.add(step(step, member))));
-        if (notes.way() == RequestTrace.Way.READ && notes.index() > 0) {
-            steps.add(own("applied", notes.ended()));
+        if (requestTrace.way() == RequestTrace.Way.READ && requestTrace.index() > 0) {
+            steps.add(own("applied", requestTrace.ended()));
         }
-        if (notes.way() != RequestTrace.Way.PROPOSAL && !notes.answered().equals(Moment.NEVER)) {
-            steps.add(own("read", notes.answered()));
+        if (requestTrace.way() != RequestTrace.Way.PROPOSAL
+                && !requestTrace.answered().equals(Moment.NEVER)) {
+            steps.add(own("read", requestTrace.answered()));
         }
         steps.add(own("answered", call.ended()));
         steps.sort(Comparator.comparingLong(step -> step.nanos().orElseThrow()));

@@ -6,10 +6,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 
 /**
- * Notes that a member takes while it serves one request, for the request's timeline. gRPC's context carries them. The threads that serve
+ * The times that a member records while it serves one request, for the request's timeline. gRPC's context carries them. The threads that serve
  * the request write them, one after the other.
  *
- * <p>If the client wants a timeline, the notes exist from the start. For other requests they are made only if the request turns out to be
+ * <p>If the client wants a timeline, the trace exists from the start. For other requests it is made only if the request turns out to be
  * slow.
  */
 public final class RequestTrace {
@@ -21,7 +21,7 @@ public final class RequestTrace {
     public static final Metadata.Key<byte[]> TIMELINE = Metadata.Key.of("jangada-trace-bin",
             Metadata.BINARY_BYTE_MARSHALLER);
 
-    /** Stands for missing notes, and always stays empty. */
+    /** Stands for a missing trace, and always stays empty. */
     public static final RequestTrace NONE = new RequestTrace();
 
     private static final Context.Key<RequestTrace> KEY = Context.keyWithDefault("request-trace",
@@ -45,26 +45,26 @@ public final class RequestTrace {
     private long index;
     private Status status = Status.OK;
 
-    /** Creates empty notes. */
+    /** Creates an empty trace. */
     public RequestTrace() {}
 
-    /** The notes of the request that this thread is serving. */
+    /** The trace of the request that this thread is serving. */
     public static RequestTrace current() {
         return KEY.get();
     }
 
-    /** The current context with these notes. */
+    /** The current context with this trace. */
     public Context context() {
         return Context.current().withValue(KEY, this);
     }
 
-    /** Wraps {@code work}, so that it keeps the notes of the current request on another thread. */
+    /** Wraps {@code work}, so that it keeps the trace of the current request on another thread. */
     public static Runnable carry(Runnable work) {
         RequestTrace trace = current();
         return trace == NONE ? work : trace.context().wrap(work);
     }
 
-    /** Notes that the request of the user {@code by} is passed to the group. */
+    /** Records that the request of the user {@code by} is passed to the group. */
     public void begin(Way how, String by, Moment at) {
         if (this != NONE) {
             way = how;
@@ -74,19 +74,19 @@ public final class RequestTrace {
     }
 
     /**
-     * Notes that the group has finished. {@code needed} is the index of the entry or the number of the read; it is 0 if the group failed.
+     * Records that the group has finished. {@code needed} is the index of the entry or the number of the read; it is 0 if the group failed.
      */
     public void end(long needed, Moment at) {
         index = needed;
         ended = at;
     }
 
-    /** Notes that the service has created the answer. */
+    /** Records that the service has created the answer. */
     public void answer(Moment at) {
         answered = at;
     }
 
-    /** Notes that the call has ended with {@code how}. */
+    /** Records that the call has ended with {@code how}. */
     public void close(Status how) {
         if (this != NONE) {
             status = how;

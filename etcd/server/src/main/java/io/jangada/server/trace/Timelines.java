@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates the timeline of a request after its end, from the notes about it and from the steps that the group recorded. If another member
+ * Creates the timeline of a request after its end, from its {@link RequestTrace} and from the steps that the group recorded. If another member
  * was the leader, it asks that member for its steps. If somebody has asked for the timeline of a write, it then asks the other followers too,
  * for the console. Thread-safe.
  */
@@ -143,23 +143,23 @@ public final class Timelines {
     private record Known(long leader, Map<Long, List<TraceStep>> steps) {}
 
     private void make(Finished call, Consumer<Known> then) {
-        RequestTrace notes = call.notes();
+        RequestTrace requestTrace = call.notes();
         long since = call.received().nanos();
         long self = node.status().memberId();
-        List<TraceStep> own = switch (notes.way()) {
+        List<TraceStep> own = switch (requestTrace.way()) {
             case NONE -> List.of();
-            case PROPOSAL -> node.traceEntry(notes.index(), since);
-            case READ -> node.traceRead(notes.index(), since).stream()
+            case PROPOSAL -> node.traceEntry(requestTrace.index(), since);
+            case READ -> node.traceRead(requestTrace.index(), since).stream()
                     .filter(step -> step.kind() != TraceStep.Kind.APPLIED).toList();
         };
         Optional<TraceStep> asked = own.stream().filter(Timelines::isForLeader).findFirst();
-        if (asked.isEmpty() || notes.index() == 0) {
+        if (asked.isEmpty() || requestTrace.index() == 0) {
             then.accept(new Known(self, Map.of(self, own)));
             return;
         }
         long leader = asked.get().member();
-        boolean isRead = notes.way() == RequestTrace.Way.READ;
-        var unusedEnd = ask(leader, call, isRead ? asked.get().at() : notes.index())
+        boolean isRead = requestTrace.way() == RequestTrace.Way.READ;
+        var unusedEnd = ask(leader, call, isRead ? asked.get().at() : requestTrace.index())
                 .thenAccept(steps -> {
                     Map<Long, List<TraceStep>> both = new LinkedHashMap<>(Map.of(self, own));
                     both.put(leader, LeaderSteps.byOwnClock(own, steps, self,

@@ -42,7 +42,7 @@ final class Acceptor {
         /** Whether {@code peer} was removed and may not connect. */
         boolean isRemoved(long peer);
 
-        /** Notes that {@code peer} has connected, so it is running. */
+        /** Records that {@code peer} has connected, so it is running. */
         void connected(long peer);
 
         /**

@@ -45,7 +45,7 @@ final class Incoming implements Conversation {
     }
 
     private void note(ByteBuffer body) throws ProtocolException {
-        listener.note(from, noted(body), this::reply);
+        listener.note(from, readNote(body), this::reply);
     }
 
     /**
@@ -60,7 +60,7 @@ final class Incoming implements Conversation {
         });
     }
 
-    static Bytes noted(ByteBuffer body) throws ProtocolException {
+    static Bytes readNote(ByteBuffer body) throws ProtocolException {
         if (body.remaining() > Network.NOTE_BYTES_MAX) {
             throw new ProtocolException("a note of " + body.remaining() + " bytes, above "
                     + Network.NOTE_BYTES_MAX);

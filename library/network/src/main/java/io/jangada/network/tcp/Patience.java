@@ -7,14 +7,14 @@ package io.jangada.network.tcp;
  * slow peers. Immutable.
  *
  * @param connectMillis the time to establish the connection, for one address
- * @param handshakeMillis the time for the introductions of both ends
+ * @param handshakeMillis the time for the handshake
  */
 record Patience(int connectMillis, int handshakeMillis) {
     private static final int CONNECT_DOUBLINGS = 2;
     private static final int HANDSHAKE_DOUBLINGS = 3;
     private static final int BREAK_SHIFT = 6;
     private static final double BREAK_GROWTH = 1.25;
-    /** TLS 1.2 takes two round trips, and the introductions take one. */
+    /** TLS 1.2 takes two round trips, and HELLO and WELCOME take one. */
     private static final int ROUND_TRIPS = 3;
 
     /** The time limits after {@code failures} consecutive failures. */

@@ -533,7 +533,7 @@ final class PeerLink {
                     }
                     pinged = false;
                 }
-                case NOTE -> listener.note(id, Incoming.noted(body), PeerLink.this::note);
+                case NOTE -> listener.note(id, Incoming.readNote(body), PeerLink.this::note);
                 case HELLO, WELCOME, REFUSAL, PING, MESSAGE, SNAPSHOT_BEGIN, SNAPSHOT_PART,
                         SNAPSHOT_END, SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION,
                         ANSWER, REMOVED, CREDENTIAL ->

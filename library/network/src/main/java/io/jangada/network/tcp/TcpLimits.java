@@ -66,7 +66,7 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
      * The time limits.
      *
      * @param connectMillis the time to establish a connection
-     * @param handshakeMillis the time for the introductions of both ends
+     * @param handshakeMillis the time for the handshake
      * @param keepAliveMillis the time without received data after which a connection is closed,
      *     unless data is still being sent
      * @param backoffMinMillis the pause before the second attempt to connect; later pauses

@@ -56,7 +56,7 @@ public final class EntryApplier<R> implements AppliedIndex {
          */
         void putIntoForce(EntryId id, ConfChange change, ConfChangeDone inForce);
 
-        /** The state machine has taken note of {@code change}. */
+        /** The state machine has received {@code change}. */
         void membershipApplied(EntryId id, ConfChange change, ConfState result);
 
         /** All entries of {@code applies} are applied, in order; {@code index} is the last one. */

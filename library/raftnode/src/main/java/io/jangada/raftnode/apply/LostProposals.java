@@ -38,19 +38,19 @@ public final class LostProposals {
         this.all = all;
     }
 
-    /** Notes that the process of {@code peer} has ended. Called before the core hears of it. */
+    /** Records that the process of {@code peer} has ended. Called before the core hears of it. */
     public void gone(long peer) {
         if (peer == core.leader()) {
             goneTerm = core.term();
         }
     }
 
-    /** Notes that the state machine passes {@code index} without seeing each entry up to it. */
+    /** Records that the state machine passes {@code index} without seeing each entry up to it. */
     void unseenTo(long index) {
         unseenIndex = index;
     }
 
-    /** Notes that an entry of {@code term} is applied. */
+    /** Records that an entry of {@code term} is applied. */
     void applied(long term) {
         if (term > appliedTerm) {
             appliedTerm = term;

@@ -109,7 +109,7 @@ public final class Proposer<R> {
     }
 
     /**
-     * Notes that the apply loop begins to complete futures. Their callbacks often propose again. If each of these proposals woke the node
+     * Records that the apply loop begins to complete futures. Their callbacks often propose again. If each of these proposals woke the node
      * loop, each would get messages of its own. Apply loop.
      */
     void beginAnswers() {

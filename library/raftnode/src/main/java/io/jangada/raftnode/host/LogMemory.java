@@ -30,7 +30,7 @@ public final class LogMemory {
         return Math.max(GROUP_BYTES_MIN, shareBytes());
     }
 
-    /** Notes that a log has grown by {@code change}, which may be negative. */
+    /** Records that a log has grown by {@code change}, which may be negative. */
     public void add(long change) {
         bytes.addAndGet(change);
     }

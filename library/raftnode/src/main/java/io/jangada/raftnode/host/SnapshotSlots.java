@@ -36,13 +36,13 @@ public final class SnapshotSlots {
         serve();
     }
 
-    /** Notes that the snapshot of {@code group} has ended. */
+    /** Records that the snapshot of {@code group} has ended. */
     public void release(long group) {
         takenNanos.remove(group);
         serve();
     }
 
-    /** Notes that {@code group} has stopped. */
+    /** Records that {@code group} has stopped. */
     public void leave(long group) {
         waiting.remove(group);
         release(group);

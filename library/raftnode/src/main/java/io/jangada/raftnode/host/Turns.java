@@ -112,7 +112,7 @@ public final class Turns {
             });
         }
 
-        /** Notes that the group's entries in the apply loop's queue have grown by {@code change}, which may be negative. */
+        /** Records that the group's entries in the apply loop's queue have grown by {@code change}, which may be negative. */
         public void addApplying(long change) {
             ownApplyingBytes += change;
             applyingBytes += change;
@@ -124,7 +124,7 @@ public final class Turns {
             return applyingBytes >= APPLYING_BYTES_MAX / 2 || lines.containsKey(APPLY);
         }
 
-        /** Notes that the group has stopped. The apply loop drops its entries. */
+        /** Records that the group has stopped. The apply loop drops its entries. */
         public void leave() {
             addApplying(-ownApplyingBytes);
         }

@@ -42,7 +42,7 @@ public final class ApplyLag {
         patienceEndTick = patienceTicks;
     }
 
-    /** Notes that this leader has refused a proposal at {@code RaftConfig.maxUncommittedBytes}. */
+    /** Records that this leader has refused a proposal at {@code RaftConfig.maxUncommittedBytes}. */
     public void refused() {
         hasRefused = true;
     }

@@ -32,7 +32,7 @@ final class CatchUps {
         isShort = config.catchUpEntries() < LONG_LOG_ENTRIES;
     }
 
-    /** Notes that {@code peer} gets the snapshot at {@code index}, and then needs the entries after it. */
+    /** Records that {@code peer} gets the snapshot at {@code index}, and then needs the entries after it. */
     void sending(long peer, long index) {
         lagging.put(peer, new Position(index, clock.nanos()));
     }

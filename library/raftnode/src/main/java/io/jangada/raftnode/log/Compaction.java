@@ -43,7 +43,7 @@ final class Compaction {
         return catchUps;
     }
 
-    /** Notes that entries with {@code bytes} more are applied. Returns whether they are enough for a snapshot. */
+    /** Records that entries with {@code bytes} more are applied. Returns whether they are enough for a snapshot. */
     boolean applied(long bytes) {
         appliedBytes += bytes;
         return appliedBytes > parts.logBytesMax() && appliedBytes > snapshotWorthBytes();
@@ -59,7 +59,7 @@ final class Compaction {
         return Math.min(parts.snapshots().stateBytes(), roomBytes) / 4;
     }
 
-    /** Notes that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
+    /** Records that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
     void durable(AppliedState at, Map<Long, Progress> progress) {
         long bytesMax = parts.logBytesMax();
         long toMax = Math.min(at.index(), node.status().applied());

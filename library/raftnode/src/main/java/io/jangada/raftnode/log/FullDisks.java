@@ -50,21 +50,21 @@ public final class FullDisks {
         this.changed = changed;
     }
 
-    /** Notes whether the log's disk is full. */
+    /** Records whether the log's disk is full. */
     void logFull(boolean full) {
         standing.logFull(full);
         changed.run();
         look();
     }
 
-    /** Notes whether the state's disk is full. */
+    /** Records whether the state's disk is full. */
     public void stateFull(boolean full) {
         standing.stateFull(full);
         changed.run();
         look();
     }
 
-    /** Notes whether entries that wait for the state machine have used up the log's share of the disk. That counts as a full disk. */
+    /** Records whether entries that wait for the state machine have used up the log's share of the disk. That counts as a full disk. */
     void backlogFull(boolean full) {
         if (standing.backlogFull(full)) {
             changed.run();

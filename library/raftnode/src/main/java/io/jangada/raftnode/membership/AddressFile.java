@@ -18,13 +18,13 @@ import java.util.zip.CRC32C;
  * A file that keeps the addresses of a group's members over a restart, because the log no longer
  * has the changes that brought them. It has {@link MemberAddresses} and a CRC-32C. The addresses
  * are only hints: if the file is lost or damaged, the member uses those of its configuration.
- * A note tells whether this member is the group's only voter. Thread-safe: one lock, held while it writes. Callers may block.
+ * An attachment tells whether this member is the group's only voter. Thread-safe: one lock, held while it writes. Callers may block.
  */
 public final class AddressFile {
     private static final Logger LOGGER = System.getLogger(AddressFile.class.getName());
     private static final long BYTES_MAX = 1 << 20;
     private static final String SUFFIX = ".peers";
-    /** The note beside the addresses of a group in which this member alone votes. */
+    /** The attachment beside the addresses of a group in which this member alone votes. */
     static final Bytes ONLY_VOTER = Bytes.utf8("only voter");
 
     private final Disk disk;
@@ -64,7 +64,7 @@ public final class AddressFile {
 
     /** Whether this member was the group's only voter when the file was written last. */
     boolean isOfOnlyVoter() {
-        return MemberAddresses.note(content()).equals(ONLY_VOTER);
+        return MemberAddresses.attachment(content()).equals(ONLY_VOTER);
     }
 
     private synchronized Bytes content() {

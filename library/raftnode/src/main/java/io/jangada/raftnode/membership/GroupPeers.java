@@ -30,7 +30,7 @@ public final class GroupPeers {
     private Set<Long> present = Set.of();
     /**
      * Whether this member is the only voter, so that nobody could repair it. The file has this as a
-     * note. Written under the lock, read by any thread.
+     * attachment. Written under the lock, read by any thread.
      */
     private volatile boolean isOnlyVoter;
 
@@ -121,7 +121,7 @@ public final class GroupPeers {
         return List.copyOf(members);
     }
 
-    /** Notes a change of membership that led to {@code confState} and carried the addresses {@code told}. */
+    /** Records a change of membership that led to {@code confState} and carried the addresses {@code told}. */
     public synchronized void changed(ConfState confState, List<Member> told, Standing standing) {
         Set<Long> now = ids(confState);
         for (Member member : told) {

@@ -62,19 +62,19 @@ public final class HostPeers {
         }
     }
 
-    /** Notes that the disk has {@code group}, which has not started yet. */
+    /** Records that the disk has {@code group}, which has not started yet. */
     public synchronized void expect(long group) {
         unstarted.add(group);
     }
 
-    /** Notes that {@code group} starts with these members. */
+    /** Records that {@code group} starts with these members. */
     public synchronized void start(long group, Collection<Long> members) {
         use(group, members);
         unstarted.remove(group);
     }
 
     /**
-     * Notes that {@code group} was discarded, and will not start. May write a file: the group's
+     * Records that {@code group} was discarded, and will not start. May write a file: the group's
      * log is no longer needed, even if this member was its only voter.
      */
     public void discarded(long group) {
@@ -88,7 +88,7 @@ public final class HostPeers {
         }
     }
 
-    /** Notes that {@code group} has these members. */
+    /** Records that {@code group} has these members. */
     synchronized void use(long group, Collection<Long> members) {
         for (long member : members) {
             left.remove(member);
@@ -122,7 +122,7 @@ public final class HostPeers {
         }
     }
 
-    /** Notes that {@code group} no longer has {@code member}. */
+    /** Records that {@code group} no longer has {@code member}. */
     public synchronized void leave(long group, long member) {
         Set<Long> its = groups.get(member);
         if (its != null && its.remove(group) && its.isEmpty()) {

@@ -14,12 +14,12 @@ import java.util.List;
  * The encoding of members and their addresses, for the context of a change of membership and the
  * data of a snapshot. It begins with a magic number, which includes the version, and the number of
  * members. Each member has its ID, the number of its addresses and, for each address, the length of
- * the host name, the host name and the port. In the second version, a note follows and fills the
+ * the host name, the host name and the port. In the second version, an attachment follows and fills the
  * rest.
  */
 public final class MemberAddresses {
     private static final int MAGIC = 0x4a4d4101;
-    private static final int MAGIC_WITH_NOTE = 0x4a4d4102;
+    private static final int MAGIC_WITH_ATTACHMENT = 0x4a4d4102;
     /** Only the size of the data limits the members and their addresses. */
     private static final int COUNT_MAX = Integer.MAX_VALUE;
 
@@ -29,11 +29,12 @@ public final class MemberAddresses {
         return encode(members, Bytes.EMPTY);
     }
 
-    public static Bytes encode(Collection<Member> members, Bytes note) {
-        FieldWriter out = new FieldWriter().int32(note.isEmpty() ? MAGIC : MAGIC_WITH_NOTE);
+    public static Bytes encode(Collection<Member> members, Bytes attachment) {
+        FieldWriter out = new FieldWriter()
+                .int32(attachment.isEmpty() ? MAGIC : MAGIC_WITH_ATTACHMENT);
         out.list(members, member -> out.int64(member.id()).list(member.addresses(),
                 address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port())));
-        return out.bytes(note).toBytes();
+        return out.bytes(attachment).toBytes();
     }
 
     /**
@@ -44,24 +45,24 @@ public final class MemberAddresses {
         return read(data).members();
     }
 
-    /** Decodes the note; empty if there is none. */
-    public static Bytes note(Bytes data) {
-        return read(data).note();
+    /** Decodes the attachment; empty if there is none. */
+    public static Bytes attachment(Bytes data) {
+        return read(data).attachment();
     }
 
-    private record Content(List<Member> members, Bytes note) {
+    private record Content(List<Member> members, Bytes attachment) {
         static final Content NONE = new Content(List.of(), Bytes.EMPTY);
     }
 
     private static Content read(Bytes data) {
         FieldReader in = new FieldReader(data);
         int magic = data.size() < Integer.BYTES ? 0 : in.int32();
-        if (magic != MAGIC && magic != MAGIC_WITH_NOTE) {
+        if (magic != MAGIC && magic != MAGIC_WITH_ATTACHMENT) {
             return Content.NONE;
         }
         try {
             List<Member> members = in.list(COUNT_MAX, () -> readMember(in));
-            return in.hasMore() == (magic == MAGIC_WITH_NOTE)
+            return in.hasMore() == (magic == MAGIC_WITH_ATTACHMENT)
                     ? new Content(members, in.rest())
                     : Content.NONE;
         } catch (IllegalArgumentException | MalformedFieldException malformed) {

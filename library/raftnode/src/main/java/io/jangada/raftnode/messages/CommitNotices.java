@@ -93,7 +93,7 @@ final class CommitNotices {
         }
     }
 
-    /** Notes that {@code member} waits for the commit of {@code index}. */
+    /** Records that {@code member} waits for the commit of {@code index}. */
     void awaits(long member, long index) {
         Follower follower = followers.get(member);
         if (follower != null && follower.told < index) {

@@ -100,7 +100,7 @@ public final class Inbox {
         node.step(new LocalEvent.Unreachable(peer));
     }
 
-    /** Notes that the process of {@code peer} has ended. If it led, this member looks for a successor. */
+    /** Records that the process of {@code peer} has ended. If it led, this member looks for a successor. */
     public void gone(long peer) {
         parts.nodeLoop().execute(() -> {
             lost.gone(peer);

@@ -185,7 +185,7 @@ public final class ReadRounds {
         begin();
     }
 
-    /** Notes that the core has dropped a request. */
+    /** Records that the core has dropped a request. */
     public void dropped(Bytes context) {
         if (round != null && isOf(round, context)) {
             round.asked = false;

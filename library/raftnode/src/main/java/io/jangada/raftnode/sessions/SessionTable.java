@@ -81,7 +81,7 @@ public final class SessionTable {
     }
 
     /**
-     * Returns {@code session} and notes its use at {@code millis}; null if there is no such
+     * Returns {@code session} and records its use at {@code millis}; null if there is no such
      * session.
      */
     @Nullable

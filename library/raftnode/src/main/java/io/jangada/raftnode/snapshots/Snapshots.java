@@ -172,7 +172,7 @@ public final class Snapshots implements SnapshotSource {
     }
 
     /**
-     * Notes the log's new first index. Snapshots before it are useless, because the log does not
+     * Records the log's new first index. Snapshots before it are useless, because the log does not
      * continue from them.
      */
     public void firstIndex(long index) {
@@ -226,7 +226,7 @@ public final class Snapshots implements SnapshotSource {
         }
     }
 
-    /** Notes that the state up to {@code index} is durable. */
+    /** Records that the state up to {@code index} is durable. */
     public void countFrom(long index) {
         countedFrom = index;
     }
@@ -236,7 +236,7 @@ public final class Snapshots implements SnapshotSource {
     }
 
     /**
-     * Notes that all entries up to {@code index} are applied. If enough of them are new, or the log
+     * Records that all entries up to {@code index} are applied. If enough of them are new, or the log
      * is full, this makes the state durable, so that the group can remove old log entries. Does
      * nothing while that is in progress.
      *
@@ -456,7 +456,7 @@ public final class Snapshots implements SnapshotSource {
         return file;
     }
 
-    /** Notes that the state machine has restored {@code file}. */
+    /** Records that the state machine has restored {@code file}. */
     public void restored(SnapshotFile file) {
         store.release(file);
     }

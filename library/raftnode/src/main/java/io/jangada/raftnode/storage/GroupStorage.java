@@ -187,12 +187,12 @@ public final class GroupStorage implements Storage {
         }
     }
 
-    /** Notes that the apply loop gets {@code entries}. */
+    /** Records that the apply loop gets {@code entries}. */
     public void applying(List<Entry> entries) {
         place.addApplying(bytes(entries));
     }
 
-    /** Notes that the apply loop is done with {@code entries}. */
+    /** Records that the apply loop is done with {@code entries}. */
     public void applied(List<Entry> entries) {
         applied = Math.max(applied, entries.getLast().index());
         place.addApplying(-bytes(entries));

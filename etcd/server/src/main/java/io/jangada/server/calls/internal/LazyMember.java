@@ -81,7 +81,7 @@ public final class LazyMember {
         loop.schedule(() -> look(isWatched), PERIOD_NANOS);
     }
 
-    /** Notes a reader. The future completes when the member is as recent as one that was never lazy; if not at once, then on its loop. */
+    /** Records a reader. The future completes when the member is as recent as one that was never lazy; if not at once, then on its loop. */
     public CompletableFuture<?> read() {
         if (!wasRead.get()) {
             wasRead.set(true);

@@ -45,7 +45,7 @@ final class History {
         slowForce = pause;
     }
 
-    /** Notes the member's state. A late tick shows a pause of the process: the server loop waits for nothing. */
+    /** Records the member's state. A late tick shows a pause of the process: the server loop waits for nothing. */
     void tick(long nowNanos, RaftStatus status, Duration forcing) {
         long lateNanos = nowNanos - tickNanos - TICK.toNanos();
         tickNanos = nowNanos;
@@ -62,14 +62,14 @@ final class History {
         forcing(nowNanos, forcing);
     }
 
-    /** Notes that a force of the log has taken {@code took} so far. */
+    /** Records that a force of the log has taken {@code took} so far. */
     void forcing(long nowNanos, Duration took) {
         if (took.compareTo(DiskFacts.SLOW_FORCE) >= 0) {
             slowForce = new Delay(nowNanos, took);
         }
     }
 
-    /** Notes a new leader. */
+    /** Records a new leader. */
     void elected(long nowNanos) {
         if (electionsNanos.size() == ELECTIONS_KEPT) {
             electionsNanos.removeFirst();
