@@ -1,0 +1,96 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.wire.internal.MessageTable;
+import io.jangada.server.internal.protocol.ServerQuestion;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Compares docs/protocol.md with the tables of tags, and those with their sealed types. */
+class ProtocolPageTest {
+    private static final Path PAGE = Path.of("../../docs/protocol.md");
+
+    @Test
+    void eachRecordHasOneTag() {
+        assertThat(types(PeerMessage.Tags.TABLE))
+                .containsExactlyInAnyOrderElementsOf(records(PeerMessage.class).toList());
+        assertThat(types(ServerQuestion.Tags.TABLE))
+                .containsExactlyInAnyOrderElementsOf(records(ServerQuestion.class).toList());
+    }
+
+    @Test
+    void thePageHasARowForEachMessage() throws IOException {
+        assertRows(rows("| tag | message |"), PeerMessage.Tags.TABLE);
+    }
+
+    @Test
+    void thePageHasARowForEachQuestionOfTheServer() throws IOException {
+        assertRows(rows("| tag | question |"), ServerQuestion.Tags.TABLE);
+    }
+
+    @Test
+    void thePageNamesTheRetiredTags() throws IOException {
+        assertThat(Files.readString(PAGE)).contains(PeerMessage.Tags.RETIRED.stream().sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", ", "The tags ", " are retired.")));
+    }
+
+    @Test
+    void thePageHasARowForEachFieldOfAnIntroduction() throws IOException {
+        assertThat(rows("| field |").stream().map(List::getFirst)).containsExactlyElementsOf(
+                Stream.of(PeerMessage.Introduction.class.getRecordComponents())
+                        .map(RecordComponent::getName).toList());
+    }
+
+    @Test
+    void thePageNamesEachKindOfFrame() throws IOException, ClassNotFoundException {
+        Object[] kinds = Class.forName("io.jangada.network.tcp.FrameKind").getEnumConstants();
+        assertThat(
+                rows("| frames |").stream().flatMap(row -> Stream.of(row.getFirst().split(", "))))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(kinds).map(Object::toString).toList());
+    }
+
+    /** The last two cells say what the releases of versions 1 and 2 do with the message. */
+    private static void assertRows(List<List<String>> rows, MessageTable<?> table) {
+        assertThat(rows.stream().map(row -> row.get(0) + " " + row.get(1) + " V" + row.get(2)))
+                .as("tags, names and versions in docs/protocol.md")
+                .containsExactlyElementsOf(table.kinds().stream()
+                        .map(kind -> kind.tag() + " " + kind.type().getSimpleName() + " "
+                                + kind.since())
+                        .toList());
+        for (List<String> row : rows) {
+            int since = Integer.parseInt(row.get(2));
+            assertThat(row).hasSize(7).doesNotContain("");
+            assertThat(row.subList(5, 7)).as("the releases that ignore %s", row.get(1))
+                    .map("ignores it"::equals).containsExactly(since > 1, since > 2);
+        }
+    }
+
+    private static List<List<String>> rows(String header) throws IOException {
+        return Files.readAllLines(PAGE).stream().dropWhile(line -> !line.startsWith(header)).skip(2)
+                .takeWhile(line -> line.startsWith("|"))
+                .map(line -> Stream.of(line.substring(1).replace("`", "").split("\\|"))
+                        .map(String::strip).toList())
+                .toList();
+    }
+
+    private static Stream<String> types(MessageTable<?> table) {
+        return table.kinds().stream().map(kind -> kind.type().getName());
+    }
+
+    private static Stream<String> records(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(ProtocolPageTest::records)
+                : Stream.of(type.getName());
+    }
+}
