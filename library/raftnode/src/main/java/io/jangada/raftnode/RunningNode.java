@@ -484,7 +484,7 @@ final class RunningNode<R> {
         }
     }
 
-    /** What the recovery of members needs of this group; any thread. */
+    /** This group's recovery; any thread. */
     VotingGroup votingGroup() {
         return votingGroup;
     }

@@ -131,6 +131,20 @@ class IntroductionsTest {
     }
 
     @Test
+    void aMemberIgnoresUnreadableMessagesAndHandlesTheNextOne() {
+        Bytes answer = reply(lastReport().run(), false, 1);
+        two.sendNote(1, Bytes.EMPTY);
+        two.sendNote(1, Bytes.wrap(new byte[]{-1}).concat(answer.slice(1, answer.size())));
+        two.sendNote(1, answer.slice(0, answer.size() - 1));
+        run(Duration.ofSeconds(1));
+        assertThat(cluster.node(1).status().votes()).isFalse();
+
+        two.sendNote(1, answer.concat(Bytes.utf8("a field of a later version")));
+        run(Duration.ofSeconds(1));
+        assertThat(cluster.node(1).status().votes()).isTrue();
+    }
+
+    @Test
     void itAsksUntilItIsAnswered() {
         assertThat(listener.messages).isNotEmpty().allSatisfy(message -> assertThat(message)
                 .isInstanceOfSatisfying(Introduction.class,

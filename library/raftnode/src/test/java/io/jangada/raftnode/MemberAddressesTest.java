@@ -51,9 +51,9 @@ class MemberAddressesTest {
 
     @Test
     void aNoteGoesWithTheAddresses() {
-        Bytes noted = MemberAddresses.encode(List.of(FOURTH), Bytes.utf8("a note"));
-        assertThat(MemberAddresses.decode(noted)).containsExactly(FOURTH);
-        assertThat(MemberAddresses.attachment(noted)).isEqualTo(Bytes.utf8("a note"));
+        Bytes attached = MemberAddresses.encode(List.of(FOURTH), Bytes.utf8("a note"));
+        assertThat(MemberAddresses.decode(attached)).containsExactly(FOURTH);
+        assertThat(MemberAddresses.attachment(attached)).isEqualTo(Bytes.utf8("a note"));
         assertThat(MemberAddresses.attachment(MemberAddresses.encode(List.of(FOURTH))))
                 .isEqualTo(Bytes.EMPTY);
         assertThat(MemberAddresses.attachment(Bytes.utf8("a context of the caller's own")))

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * apply loop.
  *
  * @param parts the group
- * @param votingGroup what the recovery of members needs of the group
+ * @param votingGroup the group's recovery
  * @param node changes its configuration, and learns what is applied
  * @param proposer has this member's proposals and changes of membership
  * @param lost ends the proposals that a later term has passed
@@ -39,7 +39,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
     /** About the memory that an entry takes beyond its encoded size. */
     private static final long ENTRY_BYTES = 16;
-    /** After so many answers, the proposals of their callbacks go on. So the other loops need not idle during a large batch. */
+    /** After this many answers, the node loop gets the proposals that their callbacks made. So it does not idle during a large batch. */
     private static final int ANSWERS_MAX = 256;
 
     @Override
