@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.assertj.core.api.ObjectAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,8 +105,8 @@ class GrpcAssumptionsTest {
 
         grpc.call(CallOptions.DEFAULT, PLACEHOLDER);
 
-        assertThat(grpc.received).as(assumption("gRPC sends a buffer as a handler has left it",
-                "NettyServerHandler.sendGrpcFrame")).succeedsWithin(HANG)
+        assertResult(grpc.received, assumption("gRPC sends a buffer as a handler has left it",
+                "NettyServerHandler.sendGrpcFrame"))
                 .isEqualTo(List.of(RangeResponse.getDefaultInstance()));
     }
 
@@ -115,8 +116,8 @@ class GrpcAssumptionsTest {
 
         grpc.onLoop(trailers.send());
 
-        assertThat(grpc.received).as(assumption("a flow controller may queue the trailers later",
-                "DefaultHttp2ConnectionEncoder.FlowControlledHeaders")).succeedsWithin(HANG)
+        assertResult(grpc.received, assumption("a flow controller may queue the trailers later",
+                "DefaultHttp2ConnectionEncoder.FlowControlledHeaders"))
                 .isEqualTo(List.of(PLACEHOLDER));
     }
 
@@ -153,10 +154,16 @@ class GrpcAssumptionsTest {
                 "NettyServerHandler.sendResponseHeaders and DefaultHttp2ConnectionEncoder.writeHeaders0");
         holdsTrailers = true;
         grpc.call(CallOptions.DEFAULT, PLACEHOLDER);
-        assertThat(CompletableFuture.anyOf(heldTrailers, grpc.received)).as(assumption)
-                .succeedsWithin(HANG).isInstanceOf(HeldTrailers.class);
+        assertResult(CompletableFuture.anyOf(heldTrailers, grpc.received), assumption)
+                .isInstanceOf(HeldTrailers.class);
         grpc.onLoop(() -> {}); // gRPC finishes the task in which it wrote the trailers.
         return heldTrailers.join();
+    }
+
+    /* AssertJ does not pass the description of a future on to its result. */
+    private static <T> ObjectAssert<T> assertResult(CompletableFuture<T> future,
+            String assumption) {
+        return assertThat(future).as(assumption).succeedsWithin(HANG).as(assumption);
     }
 
     private static String assumption(String text, String source) {
