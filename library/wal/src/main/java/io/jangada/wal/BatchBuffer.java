@@ -57,8 +57,8 @@ final class BatchBuffer {
     }
 
     /**
-     * Adds a hard state with {@code lastIndex}, the group's last entry. When the log is read again,
-     * it must have the entries up to there, unless they were purged.
+     * Adds a hard state with {@code lastIndex}, the group's last entry. A later start checks that
+     * the log has all entries up to that index, except purged ones.
      */
     void hardState(long group, HardState state, long lastIndex, RecordFormat format) {
         int at = begin(RecordFormat.HARD_STATE, group, state.commit(), state.term(),
@@ -117,8 +117,8 @@ final class BatchBuffer {
     }
 
     /**
-     * The sealed batch for the position {@code offset}. If it enters a new block of the file, the
-     * blanks that the file has there follow it up to the end of that block.
+     * The sealed batch for the position {@code offset}. If the batch reaches into a new block of
+     * the file, the result also has the blanks up to the end of that block.
      *
      * <p>Linux must read a block that is not cached before it can write a part of it, and the log
      * would wait for that read (Linux: ext4_block_write_begin).
@@ -150,7 +150,10 @@ final class BatchBuffer {
         }
     }
 
-    /** Replays the entry at {@code start} together with the next few that continue it, which is much cheaper. Returns where they end. */
+    /**
+     * Replays the entry at {@code start} and the next few consecutive entries in one call, which is cheaper than a call for each. Returns
+     * their end.
+     */
     private int replayEntries(LogContent content, Segment segment, long offset, int start) {
         long group = buffer.getLong(start + RecordFormat.GROUP_AT);
         EntryId first = new EntryId(buffer.getLong(start + RecordFormat.TERM_AT),

@@ -23,8 +23,7 @@ record Blank(long word) {
         if (count == 0) {
             return true;
         }
-        // If each word equals the next one, all equal the first. The JDK compares ranges quickly
-        // even at a start, before it has compiled any loop of ours.
+        // If each word equals the next one, all equal the first. The JDK's comparison of ranges is fast even while the process starts, when a loop of ours would still be interpreted.
         int rest = count - Long.BYTES;
         return buffer.getLong(at) == word
                 && buffer.slice(at, rest).equals(buffer.slice(at + Long.BYTES, rest));

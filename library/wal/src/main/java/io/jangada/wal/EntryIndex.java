@@ -33,7 +33,10 @@ final class EntryIndex {
         return has(id.index()) && runs.get(position(id.index())).first().term() == id.term();
     }
 
-    /** Adds {@code count} adjacent entries of one term. They replace those from {@code id} on, and all if they do not connect to them. */
+    /**
+     * Adds {@code count} adjacent entries of one term. They replace the entries from {@code id} on. If the entry before {@code id} is
+     * missing, they replace all entries.
+     */
     void add(EntryId id, int count, Segment segment, long offset, long recordBytes) {
         if (!has(id.index() - 1)) {
             runs.clear();
@@ -71,7 +74,10 @@ final class EntryIndex {
         return bytes;
     }
 
-    /** The part that has {@code from}, and later ones until these have {@code bytesMin}. Empty if there is no such entry. */
+    /**
+     * The parts to read for the entries from the index {@code from} on, until they add up to {@code bytesMin}. Empty if there is no such
+     * entry.
+     */
     List<EntryRun.Part> parts(long from, long bytesMin) {
         List<EntryRun.Part> parts = new ArrayList<>();
         long bytes = 0;

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Reads entries of one group back from the log's files, and checks them. For one read, in one thread. */
 final class EntryReader {
-    /** Between the entries of a group, a segment may have much of other groups. */
+    /** Many records of other groups may lie between two entries of a group. */
     private static final int WINDOW_BYTES = 32 << 10;
 
     private final Disk disk;

@@ -9,12 +9,12 @@ import java.util.Arrays;
  * only the start of each part takes memory. A reader finds the others by walking from there. For one thread at a time.
  */
 final class EntryRun {
-    /** Entries that are added together begin within this distance. */
+    /** The largest distance between the starts of entries that one call of {@link #add} may add. */
     static final int STRETCH_BYTES_MAX = 8 << 10;
 
-    /** A reader passes over at most this size of other records between two entries of a part. */
+    /** The most bytes of other records between two entries of a part. A reader has to skip them. */
     private static final int GAP_BYTES_MAX = 4 << 10;
-    /** Entries that begin further from the start of a part are not added to it. */
+    /** If added entries begin more than this many bytes after the start of a part, they form a new part. */
     private static final int PART_BYTES_MAX = 64 << 10;
 
     private static final int INDEX = 0;

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the durable batches of a log say: the state of each group, and which groups need which segments. It gets the records that a start
- * reads, and then those of each force. So a running log holds what the next start would find. Belongs to the log's thread, except {@link
- * #group} and {@link #groups}.
+ * A summary of the log's durable batches: the state of each group, and which groups need which segments. It gets the records that a start
+ * reads, and then those of each force. So a running log holds what the next start would find. Belongs to the log's thread, except
+ * {@link #group} and {@link #groups}.
  */
 final class LogContent {
     private final Disk disk;
@@ -31,7 +31,7 @@ final class LogContent {
     /**
      * A finished segment, which is only kept for its entries.
      *
-     * @param indexMax the highest index that it has of each group
+     * @param indexMax for each group, its highest index in this segment
      */
     record ClosedSegment(Segment segment, Map<Long, Long> indexMax) {}
 
@@ -161,7 +161,7 @@ final class LogContent {
         return holders;
     }
 
-    /** The same for the oldest closed segment; empty if there is none. */
+    /** The {@link #holders} of the oldest closed segment; empty if there is none. */
     Map<Long, Long> oldestHolders() {
         return closed.isEmpty() ? Map.of() : holders(closed.getFirst());
     }

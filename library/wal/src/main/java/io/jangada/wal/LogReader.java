@@ -102,12 +102,12 @@ final class LogReader implements Closeable {
     }
 
     /**
-     * Overwrites an incomplete tail with blanks, and makes the last batch durable before it counts
-     * as such. Two cases require the latter. The process may have died after writing the batch and
-     * before forcing it. Or the force may have failed: the system then reads the batch from memory,
-     * but will not write it again. So this writes the batch again, and then forces it. The batches
-     * before it were forced before it was written. The same applies to the segments' names, except
-     * perhaps the file name that lists the segments.
+     * Overwrites an incomplete tail with blanks, writes the last batch again, and forces both.
+     * That batch may be readable but not durable, for two reasons. The process may have died before
+     * its force. Or the force may have failed: the system then serves the batch from memory, but
+     * never writes it. Earlier batches and the segments' names were durable before the last batch
+     * was written. The name that stores the {@link SegmentRange} may not be, so this method stores
+     * it again.
      */
     void cut() throws IOException {
         ActiveSegment segment = active();
@@ -123,7 +123,8 @@ final class LogReader implements Closeable {
     }
 
     /*
-     * Works block by block: if the disk is full, there is no room for blanks in holes of the file.
+     * Skips the blocks that are already blank. They may be holes in the file, and a full disk has
+     * no room to fill those.
      */
     private static void blank(ActiveSegment segment, long to) throws IOException {
         Blank blank = segment.format().blank();

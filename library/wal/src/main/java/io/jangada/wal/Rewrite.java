@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Copies the live records of some groups into a new segment, so that these groups need no older one. The log deletes segments only in
- * their order. Without this, one quiet, stopped or failed group would keep all that the others write (TiKV's raft-engine also rewrites).
+ * Copies the live records of some groups into a new segment, so that these groups need no older one. The log deletes segments only in their
+ * order. Without this, one quiet, stopped or failed group would prevent the deletion of everything that the other groups write (TiKV's
+ * raft-engine also rewrites).
  *
  * <p>A copy is a reset, followed by the group's mark, entries and hard state. It may take many batches, and is atomic because the segment
  * has no name yet. Belongs to the log's thread, which it blocks.
@@ -26,8 +27,9 @@ record Rewrite(List<StoredGroup> groups) {
     private static final int END_BYTES = 2 * RecordFormat.SECTOR_BYTES;
 
     /**
-     * Chooses the groups whose copies gain most. They take about half a segment, unless a single group is larger; the next segment takes
-     * more of them. The newest closed segment does not count: the next marks usually free it.
+     * Chooses the groups whose copies free the most space, less the cost of copying. The copies fill at most about half a segment, unless
+     * a single group is larger. The other groups wait for the next segment. The newest closed segment does not count: the next marks
+     * usually free it.
      */
     static Rewrite choose(LogContent content, long segmentBytes) {
         List<LogContent.ClosedSegment> closed = content.closedSegments();

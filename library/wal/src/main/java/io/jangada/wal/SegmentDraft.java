@@ -56,7 +56,7 @@ final class SegmentDraft implements Closeable {
         batch.clear();
     }
 
-    /** The same, and gives the records to {@code content}. */
+    /** Writes {@code batch}, gives its records to {@code content}, and clears it. */
     void write(BatchBuffer batch, LogContent content) throws IOException {
         ByteBuffer ignored = batch.seal(format, end, nextBatch);
         batch.replay(content, segment, end);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the next segment file in advance under a temporary name, so that the log need not wait
- * for it. It overwrites a segment that is no longer needed, or a new file, with blanks. It forces
- * the file in small steps, so that a force of the log waits for at most one of them. Belongs to the
- * log's thread. Only the work on the files runs in the background, one task after the other, and
- * returns its results through futures.
+ * for it. It fills the file with blanks. If a segment is no longer needed, it reuses that file. It
+ * forces the file in small steps, so that a force of the log waits for at most one of them. Belongs
+ * to the log's thread. Only the work on the files runs in the background, one task after the other,
+ * and returns its results through futures.
  */
 final class SegmentPreparer {
     private static final Logger LOGGER = System.getLogger(SegmentPreparer.class.getName());

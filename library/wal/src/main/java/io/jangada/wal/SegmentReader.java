@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads a segment through a moving window. The window only grows for a stride, or for a record whose
- * size is checked first. For one thread.
+ * Reads a segment through a moving window. The window grows only to one step of the search through the blanks, or to a record whose size
+ * was checked. For one thread.
  */
 final class SegmentReader {
     /** The step of a search through the blanks, which fill most of a last segment. */

@@ -196,9 +196,9 @@ final class Segments {
     }
 
     /*
-     * If there was no room, this writes the same bytes again, all of them, and then forces them. So
-     * each sector has either its old or its new content, whatever an earlier attempt has written,
-     * and the next force covers everything that a failed one has dropped.
+     * After a full disk, this method writes the whole batch again, with the same bytes. So each
+     * sector has either its old or its new content, whatever an earlier attempt wrote. And the next
+     * force covers the sectors that a failed force has dropped.
      */
     private void writeBatch(BatchBuffer buffer) throws WalFailedException, WalFullException {
         int bytes = buffer.seal(active.format(), active.end(), nextBatch).remaining();

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a log durably has of one group. The entries stay in the files: this object knows where they are, and reads them on request. It
+ * The durable part of one group's log. The entries stay in the files: this object knows where they are, and reads them on request. It
  * follows the group's records, at a start and after each force.
  *
  * <p>Thread-safe: one lock, which no thread holds while it reads the disk. Only the log's thread changes this object.
@@ -143,7 +143,7 @@ public final class StoredGroup {
         segmentIndexMax = 0;
     }
 
-    /** Reads the entries from {@code copy} from now on. That has the same content, in the active segment. */
+    /** Takes over the positions of {@code copy}, which has the same entries in the active segment. */
     synchronized void moveTo(StoredGroup copy) {
         entries = copy.entries;
         segmentIndexMax = copy.segmentIndexMax;

@@ -60,8 +60,8 @@ public final class Wal implements Closeable {
 
     /**
      * Opens the log in {@code directory}, or begins a new one there. This cuts an incomplete tail.
-     * Before everything is checked, it writes only the file that locks the directory. A log in an
-     * older format continues in a new segment.
+     * Until it has checked the whole log, it writes only the file that locks the directory. A log
+     * in an older format continues in a new segment.
      *
      * @param background allocates the next segment; may run it in the calling thread
      * @throws io.jangada.wal.disk.DirectoryLockedException if another process uses the
@@ -139,7 +139,7 @@ public final class Wal implements Closeable {
         return DamagedSegments.setAside(disk, directory);
     }
 
-    /** Whether this log was begun when it was opened. */
+    /** Whether opening this log created it. */
     public boolean isNew() {
         return segments.isNew();
     }
@@ -149,7 +149,7 @@ public final class Wal implements Closeable {
         return content.groups();
     }
 
-    /** What this log durably has of {@code group}, now and after later forces. Any thread. */
+    /** The durable part of {@code group}'s log. Later forces update the result. Any thread. */
     public StoredGroup group(long group) {
         return content.group(group);
     }
@@ -249,9 +249,9 @@ public final class Wal implements Closeable {
 
     /**
      * Buffers a reset of the group, which removes its mark and entries. The next mark may be before
-     * the last one. The group's hard state stays until the next one. That one must follow in the
-     * same batch, because the old one may commit removed entries. This method makes room for a mark
-     * and that hard state.
+     * the last one. The reset keeps the hard state, whose commit index may point at removed
+     * entries. So the caller must append a new hard state in the same batch. This method makes room
+     * for a mark and that hard state.
      *
      * @throws WalFailedException if the log has failed
      * @throws WalFullException as {@link #append} does

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 
 /**
  * Thrown if the log has damage that may affect acknowledged data. The log is unchanged. The member
- * must not start with it: its peers must replace the data. The message does not say this, because
- * the caller may be about to do it.
+ * must not start with it: its peers must replace the data. The message gives no such advice,
+ * because the caller may start that recovery by itself.
  */
 public final class WalCorruptException extends WalException {
     private static final long serialVersionUID = 1;

@@ -28,7 +28,7 @@ public final class WalFormat {
         try (DiskFile file = disk.open(path)) {
             return OptionalInt
                     .of(SegmentHeader.read(file, path, identity, sequences.getFirst()).version());
-        } catch (WalCorruptException damaged) { // Opening the log reports it.
+        } catch (WalCorruptException damaged) { // Wal.open reports the damage.
             return OptionalInt.empty();
         }
     }

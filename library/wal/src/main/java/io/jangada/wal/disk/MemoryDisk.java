@@ -193,7 +193,7 @@ public final class MemoryDisk implements Disk {
         return new MemoryDisk(names.copy());
     }
 
-    /** A disk in the worst state after a crash at this moment: it only has the forced data. */
+    /** A copy with only the forced data: the worst result of a crash at this moment. */
     public synchronized MemoryDisk afterCrash() {
         return new MemoryDisk(names.afterCrash());
     }

@@ -163,7 +163,7 @@ final class MemoryNode {
         return with(visible);
     }
 
-    /** The file in the worst state after a crash at this moment. */
+    /** A copy with only the forced data. */
     MemoryNode afterCrash() {
         return with(durable);
     }

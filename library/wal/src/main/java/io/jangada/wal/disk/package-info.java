@@ -1,6 +1,6 @@
 /**
- * The port through which every byte reaches the disk, the real disk behind it, and one in memory
- * that crashes, tears and fills up on demand.
+ * The interface for all access to the disk, and two implementations: the real file system, and a
+ * disk in memory for tests. That disk can crash, lose unforced writes and fill up.
  */
 @NullMarked
 package io.jangada.wal.disk;
