@@ -83,8 +83,8 @@ public final class AccessGuard implements ServerInterceptor {
     }
 
     /**
-     * Tells one of the two who calls with {@code headers}, or why no user does, as for a method that any user may call. Without
-     * users, {@link Caller#ANONYMOUS} calls. Any thread; must not block.
+     * Passes the caller that {@code headers} identify to {@code known}, or the error to {@code refused}. The caller needs no permission.
+     * If authentication is off, the caller is {@link Caller#ANONYMOUS}. Any thread; must not block.
      */
     public void identify(Metadata headers, Consumer<Caller> known, Consumer<EtcdError> refused) {
         identify(Credential.of(headers, ConsoleCertificate.current()), true, known, refused);

@@ -154,7 +154,7 @@ final class AuthCommands {
                 .orElseGet(() -> refused(EtcdError.INVALID_AUTH_MANAGEMENT));
     }
 
-    /* Empty if the hash is malformed. A user without a password keeps having none. */
+    /* Empty if the hash is malformed. A user without a password stays without one. */
     private static Optional<User> withPassword(User.Builder user, String hashed,
             RequestHeader header) {
         if (user.getOptions().getNoPassword()) {

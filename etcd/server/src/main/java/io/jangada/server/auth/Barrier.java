@@ -7,6 +7,6 @@ import java.util.function.Consumer;
 /** Waits until this member has applied all entries that were committed before the call. Thread-safe. */
 @FunctionalInterface
 public interface Barrier {
-    /** Calls one of the two, once, on any thread, within a limited time. Must not block. */
+    /** Calls {@code caughtUp} or {@code failed}, once, on any thread, within a limited time. Must not block. */
     void await(Runnable caughtUp, Consumer<EtcdError> failed);
 }

@@ -46,7 +46,7 @@ public sealed interface Credential {
 
     /**
      * The credential of a call: its token, or otherwise the common name. If an HTTP gateway or a member of version 1 made the call, the
-     * common name is theirs and does not count (etcd: AuthInfoFromCtx, AuthInfoFromTLS).
+     * certificate is not the client's, so its name does not count (etcd: AuthInfoFromCtx, AuthInfoFromTLS).
      */
     static Credential of(Metadata headers, Optional<String> commonName) {
         String token = first(headers, Headers.TOKEN);

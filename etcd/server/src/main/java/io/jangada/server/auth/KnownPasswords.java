@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  * digests are stored, made with a random key that ends with the process. Thread-safe.
  */
 final class KnownPasswords {
-    /** The number of users. If another one comes, all are forgotten. */
+    /** The most users to remember. One more user clears the memory. */
     static final int USERS_MAX = 4_096;
     private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 32;

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hashes and checks passwords with bcrypt, which is slow by design. This runs on a few threads of its own, with a limit for waiting tasks.
- * Password guesses are slowed per address, so that other clients are not affected. From one address, a user's passwords are checked
- * {@value #CHECKS_AT_ONCE} times, and then {@value #CHECKS_PER_SECOND} times a second. One address can only use a part of the queue.
+ * Password guesses are slowed per address, so that other clients are not affected. For each user and address, the limit is a burst of
+ * {@value #CHECKS_AT_ONCE} checks, and then {@value #CHECKS_PER_SECOND} a second. One address can only use a part of the queue.
  * Thread-safe.
  */
 public final class Passwords implements AutoCloseable {
@@ -99,7 +99,9 @@ public final class Passwords implements AutoCloseable {
         return hash(password, answer, () -> {});
     }
 
-    /** The same. If the work fails unexpectedly, {@code failed} runs, possibly after {@code answer} has begun. */
+    /**
+     * Like the other {@code hash}. If the work fails unexpectedly, {@code failed} runs, possibly after {@code answer} has begun.
+     */
     public boolean hash(String password, Consumer<String> answer, Runnable failed) {
         return execute(() -> answer.accept(new String(
                 hasher.hash(cost, password.getBytes(StandardCharsets.UTF_8)),
@@ -119,7 +121,7 @@ public final class Passwords implements AutoCloseable {
         return check(name, address, password, hash, answer, () -> {});
     }
 
-    /** The same, with {@code failed} as in {@link #hash}. */
+    /** Like the other {@code check}, with {@code failed} as in {@link #hash}. */
     public boolean check(String name, String address, String password, ByteString hash,
             Consumer<Boolean> answer, Runnable failed) {
         Guesser guesser = new Guesser(name, address);

@@ -63,7 +63,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         this(member, quota, ranges, access, List.of());
     }
 
-    /** The same. A linearizable read goes on in the one of {@code loops} that has received it. */
+    /** Serves {@code member}. A linearizable read continues on the loop that received it, if that loop is among {@code loops}. */
     public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access,
             Iterable<EventExecutor> loops) {
         this.loops = loops;

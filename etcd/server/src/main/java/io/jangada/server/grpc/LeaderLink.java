@@ -61,12 +61,12 @@ public final class LeaderLink {
     private final LocalMember member;
     private final Authentication authentication;
     private final MemberChannels channels;
-    /** The tokens that this member has given for the way to the leader, by user. */
+    /** The tokens that this member has issued for calls to the leader, by user. */
     private final Map<String, CompletableFuture<Credential>> tokens = new ConcurrentHashMap<>();
     /** Chooses among the leader's URLs. It grows when a URL has not led to the leader. */
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** What the link shows the leader for {@code user}; {@code isGiven} unless it is the client's own token. */
+    /** The credential that the link sends to the leader for {@code user}. {@code isGiven} is false if it is the client's own token. */
     private record Proof(String user, CompletableFuture<Credential> credential, boolean isGiven) {}
 
     /**
@@ -164,7 +164,7 @@ public final class LeaderLink {
 
     private CompletableFuture<Credential> give(String user) {
         CompletableFuture<Credential> given = new CompletableFuture<>();
-        // Other calls share the token, so it is no part of this call.
+        // Other calls share the token, so it is issued outside the context of this call.
         Context.ROOT.run(() -> authentication.give(user, new Authentication.Answer() {
             @Override
             public void given(String token, long revision) {

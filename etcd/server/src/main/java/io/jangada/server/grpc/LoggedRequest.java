@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Requests as text for the log. Of values it shows only the size, since they may be long or secret (etcd: raft_internal_stringer.go). Pure
- * functions.
+ * Requests as text for the log. The text shows only the sizes of values, since they may be long or secret (etcd:
+ * raft_internal_stringer.go). Pure functions.
  */
 final class LoggedRequest {
     /** A longer text is cut, since a transaction may have many keys. */

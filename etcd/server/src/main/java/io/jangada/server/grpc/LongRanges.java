@@ -32,7 +32,7 @@ public final class LongRanges implements AutoCloseable {
     private static final int UNDER_WAY_MAX = 64;
     /** The number of parts that are written at the same time: they delay short answers on the same event loop. */
     private static final int WRITTEN_AT_A_TIME_MAX = 2;
-    /** A part that takes longer waits for its client, not for the event loop, and no longer counts. */
+    /** After this time, a part no longer counts as being written: it waits for a slow client, not for the event loop. */
     private static final long WRITING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long IDLE_SECONDS = 10;
     private static final long CLOSE_SECONDS = 5;
@@ -57,7 +57,7 @@ public final class LongRanges implements AutoCloseable {
         this.steps = new ScheduledThreadPoolExecutor(1, // The calls bound its queue: each has one step in it.
                 Thread.ofPlatform().daemon().name("long-ranges-" + member.config().name())
                         .factory(),
-                (task, ended) -> task.run()); // After the end, only calls that clean up arrive.
+                (task, ended) -> task.run()); // After close(), the caller runs the task, which only cleans up.
         steps.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         steps.allowCoreThreadTimeOut(true);
     }

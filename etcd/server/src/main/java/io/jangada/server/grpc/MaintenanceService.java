@@ -90,7 +90,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
         RaftStatus status = member.status();
-        long inUseBytes = member.store().dbSizeInUseBytes(); // First, so that it is not above the whole size.
+        long inUseBytes = member.store().dbSizeInUseBytes(); // Read first, so that it does not exceed the total size.
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(member.header(member.store().revision())).setVersion(Versions.ETCD)
                 .setStorageVersion(Versions.STORAGE).setDbSize(member.store().dbSizeBytes())

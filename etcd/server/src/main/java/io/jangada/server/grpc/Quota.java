@@ -35,7 +35,7 @@ public final class Quota {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Quota.class);
     private static final long KEY_VALUE_BYTES = 256;
-    /** How long requests pass by a grace that was read before. A refusal always reads it again. */
+    /** How long the member may admit requests by its cached grace. Before it refuses a request, it reads the grace again. */
     private static final long GRACE_AGE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final LocalMember member;
@@ -83,7 +83,7 @@ public final class Quota {
         if (bytes <= 0 || quotaBytes <= 0) {
             return;
         }
-        // Read before the size, which is only certain if no compaction was running.
+        // Read this before the size: the size is final only if no compaction was running.
         long finishedRevision = member.store().finishedCompactRevision();
         long neededBytes = member.store().dbSizeInUseBytes() + bytes;
         if (neededBytes < quotaBytes || isSpared(neededBytes, bytes)) {

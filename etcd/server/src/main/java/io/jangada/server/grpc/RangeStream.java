@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class RangeStream {
     private static final int FIRST_KEYS = 10;
     private static final int KEYS_MAX = 10_000;
-    /** The size of a sorted answer, which is one message. */
+    /** The maximum size of a sorted answer, which is one message. */
     private static final long SORTED_BYTES_MAX = 4 << 20;
-    /** Stands for that limit; the client gets a text that names it. */
+    /** Signals that a sorted answer is too large. The client gets another text, which names the limit. */
     private static final EtcdError SORTED_TOO_LARGE = EtcdError.REQUEST_TOO_LARGE;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the requests per second, for each user and for each method. Requests worth one second may come at once. A request is counted at
- * its first message, when its user is known. Renewals of leases, on which locks and elections depend, and health checks always pass.
- * Thread-safe: a lock is held for a moment.
+ * Limits the requests per second, for each user and for each method. A burst may use the allowance of one second at once. A request is
+ * counted at its first message, when its user is known. Renewals of leases, on which locks and elections depend, and health checks always
+ * pass. Thread-safe: a lock is held for a moment.
  */
 public final class RateGuard implements ServerInterceptor {
     /** The number of users with a count of their own. Beyond that, the user who was inactive for the longest time starts from zero. */

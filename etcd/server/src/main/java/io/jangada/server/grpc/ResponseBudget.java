@@ -28,7 +28,7 @@ public final class ResponseBudget implements ServerInterceptor {
 
     /** Answers up to this size are never dropped. */
     private static final int SMALL_BYTES = 4 << 10;
-    /** This part of the budget is available in addition, for calls that began before the budget was used up. */
+    /** Calls that began before the budget was used up may exceed it by a quarter. */
     private static final int SPARE_PART = 4;
 
     private final long bytesMax;
@@ -50,7 +50,7 @@ public final class ResponseBudget implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
-            return next.startCall(call, headers); // A stream waits for its client by itself.
+            return next.startCall(call, headers); // Streams handle slow clients themselves.
         }
         Counted<A, B> counted = new Counted<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {

@@ -59,12 +59,15 @@ public final class SlowRequests implements ServerInterceptor {
         this.sampler = Sampler.NONE;
     }
 
-    /** The same. {@code timelines} makes the timelines of slow calls, and of those whose clients want one. */
+    /**
+     * Logs calls that take longer than {@code slow}. {@code timelines} makes the timelines of slow calls, and of those whose clients want
+     * one.
+     */
     public SlowRequests(Duration slow, LongSupplier nanos, Timelines timelines) {
         this(slow, nanos, timelines, Sampler.NONE);
     }
 
-    /** The same, and {@code sampler} gets the timelines of the calls that it chooses. */
+    /** Logs slow calls and makes timelines. {@code sampler} gets the timelines of the calls that it chooses. */
     public SlowRequests(Duration slow, LongSupplier nanos, Timelines timelines, Sampler sampler) {
         this.slowNanos = slow.toNanos();
         this.nanos = nanos;
@@ -163,7 +166,7 @@ public final class SlowRequests implements ServerInterceptor {
             if (sample != null) {
                 made.sampled(call, trace -> sample.ended(status, trace));
             }
-            if (isWanted) { // The answer is complete, and only its end waits for the timeline.
+            if (isWanted) { // The answer is complete, and only the trailers wait for the timeline.
                 made.wanted(call, trace -> {
                     trailers.put(RequestTrace.TIMELINE,
                             KeptTrace.withError(trace.json(), status)

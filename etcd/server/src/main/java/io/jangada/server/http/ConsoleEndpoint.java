@@ -13,9 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /console}: the page, below {@code /console/api/} what it asks of the member, and below {@code /console/v3/} its way to the JSON
- * API. No page of another site may use any of it, whatever {@code --cors} says. So a client's certificate may name the user here.
- * Thread-safe.
+ * Serves the console: the page at {@code /console}, its data below {@code /console/api/}, and the JSON API below {@code /console/v3/}.
+ * Pages of other sites may use none of these, whatever {@code --cors} says. So a client's certificate may name the user here. Thread-safe.
  *
  * @param console answers the page
  * @param files the page
@@ -57,7 +56,7 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
         }
     }
 
-    /** Whether no browser attributes the request to another site. If one does, answers with {@code 403}. */
+    /** If the browser says that another site sent the request, answers with {@code 403} and returns false. */
     private static boolean isOwn(HttpExchange exchange) {
         if (OWN_SITE.contains(exchange.headers().get(ConsoleUsers.SITE, ""))) {
             return true;

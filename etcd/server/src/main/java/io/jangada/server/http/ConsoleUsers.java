@@ -30,7 +30,7 @@ record ConsoleUsers(CertificateUse use, ConsoleMode mode) {
             "lease/timetolive", "auth/status", "auth/user/list", "auth/user/get", "auth/role/list",
             "auth/role/get", "cluster/member/list", "maintenance/status");
 
-    /** The user for a call of {@code method}. Unless the console may edit, a certificate only reads. */
+    /** The user for a call of {@code method}. If the console may not edit, the certificate counts only for methods that read. */
     Optional<String> of(HttpExchange exchange, String method) {
         return mode == ConsoleMode.ON || READS.contains(method) ? of(exchange) : Optional.empty();
     }

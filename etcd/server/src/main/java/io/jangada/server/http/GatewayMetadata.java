@@ -46,7 +46,10 @@ final class GatewayMetadata {
         return metadata;
     }
 
-    /** The metadata for a call of the console's page, whose certificate names {@code user}. It lacks the mark that voids a certificate. */
+    /**
+     * The metadata for a call of the console's page, whose certificate names {@code user}. It omits {@code grpcgateway-accept}, which
+     * would make the services ignore the certificate.
+     */
     static Metadata ofCertificate(HttpHeaders headers, String user) {
         Metadata metadata = of(headers);
         metadata.discardAll(ACCEPT);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON call over a web socket. Each frame has one message, in both directions. The socket is closed when the call ends. While the service
- * accepts no more messages, the socket is not read. Netty loop.
+ * accepts no more messages, the socket is not read. Belongs to the connection's loop.
  */
 final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame>
         implements

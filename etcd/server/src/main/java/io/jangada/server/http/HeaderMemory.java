@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the memory for long headers of calls, on all connections together. Thread-safe. */
 public final class HeaderMemory {
-    /** Twice the maximum length of one call's headers. A small heap gives a third of itself instead. */
+    /** Twice the maximum length of one call's headers. If a third of the heap is less, that third is the limit. */
     private static final long BYTES_MIN = 32 << 20;
     private static final int HEAP_PART = 16;
 

@@ -134,7 +134,7 @@ final class HttpExchange {
         return request;
     }
 
-    /** Those that the answer has besides its type and length; to be changed before it begins. */
+    /** The answer's headers, besides its type and length. Change them before the answer begins. */
     HttpHeaders addedHeaders() {
         return added;
     }
@@ -233,7 +233,7 @@ final class HttpExchange {
                 new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
     }
 
-    /** The same. {@code taken} completes when the piece is sent, and is cancelled if it never will be. */
+    /** Sends a piece of an answer that has begun. {@code taken} completes when the piece is sent, and is cancelled if it never will be. */
     void piece(String text, CompletableFuture<@Nullable Void> taken) {
         if (over) {
             taken.cancel(false);

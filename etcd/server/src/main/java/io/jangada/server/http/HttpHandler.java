@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One HTTP/1.1 connection. It answers the requests one after the other, in their order. A request waits until the client has read enough of
- * the earlier answers. Nothing more is read while requests wait, so no more can wait than a single read brings. Netty loop.
+ * the earlier answers. While requests wait, the handler stops reading. So the queue holds at most the requests of one read. Belongs to the
+ * connection's loop.
  */
 final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpHandler.class);

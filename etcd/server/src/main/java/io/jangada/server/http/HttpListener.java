@@ -32,7 +32,7 @@ public final class HttpListener implements AutoCloseable {
         return bind(loops, type, address, limit, pipeline.alone());
     }
 
-    /** The same with TLS. */
+    /** Listens at {@code address} with TLS. Blocks until the port is open. */
     public static HttpListener bind(EventLoopGroup loops, Class<? extends ServerChannel> type,
             SocketAddress address, ConnectionLimit limit, HttpPipeline pipeline,
             TlsContexts tls)

@@ -52,7 +52,7 @@ public final class HttpSite implements AutoCloseable {
         this(config, member, metrics, services, health, Optional.empty());
     }
 
-    /** The same with a console, if there is one. */
+    /** The site of one member, with an optional console. */
     public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
             Supplier<byte[]> metrics, LocalChannel services, Consumer<Boolean> health,
             Optional<Console> console) {

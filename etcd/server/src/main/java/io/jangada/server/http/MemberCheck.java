@@ -53,8 +53,10 @@ enum MemberCheck {
         }
     }
 
-    /* A member that starts alone cannot learn whether it may vote. A probe that does not ask for a quorum passes there, as with etcd: it
-     * may decide when the next member starts. */
+    /*
+     * A member that starts alone cannot learn whether it may vote. It still passes a probe that needs no quorum, as etcd does, because the
+     * start of the next member may depend on that probe.
+     */
     private static String vote(RaftStatus status, List<MemberCheck> probe) {
         if (!Readiness.isVoter(status)) {
             return "this member is a learner";

@@ -26,7 +26,7 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
 
     private final Duration timeout;
     private final CountedWindows windows;
-    /** The number of times that reading was paused. It tells each pause's timeout from those of earlier pauses. */
+    /** The number of times that reading was paused. A timer compares it to see whether its own pause still lasts. */
     private int pauses;
 
     /**

@@ -41,7 +41,7 @@ final class StalledRequests extends IdleStateHandler {
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
         boolean isStalled = event.state() == IdleState.READER_IDLE
                 ? isReceiving && context.channel().config().isAutoRead()
-                : !event.isFirst() && !context.channel().isWritable(); // The first event can come despite progress.
+                : !event.isFirst() && !context.channel().isWritable(); // Netty may report the first timeout although the client reads.
         if (isStalled) {
             LOGGER.warn("connection of a stalled client closed from={} reason=\"{}\"",
                     context.channel().remoteAddress(),

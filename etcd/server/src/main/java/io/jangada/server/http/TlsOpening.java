@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds TLS to an accepted connection. After the handshake, it replaces itself by {@code next}. It reads nothing before it has checked
  * whether the certificate files have changed. gRPC's negotiation waits for the handshake, and then gets the name in the client's
- * certificate. Netty loop.
+ * certificate. Belongs to the connection's loop.
  */
 final class TlsOpening extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsOpening.class);

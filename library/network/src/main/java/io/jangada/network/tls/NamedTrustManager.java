@@ -35,7 +35,7 @@ final class NamedTrustManager extends X509ExtendedTrustManager {
                 new CertificateNames(tls), material.revoked(), tls.options().sourceAddress());
     }
 
-    /** Trusts servers with any name, if it is the one that the client has connected to. */
+    /** For clients: a server's certificate needs the host name that the client has connected to. There is no list of allowed names. */
     static NamedTrustManager of(Collection<X509Certificate> authorities) {
         return new NamedTrustManager(new TrustedPaths(authorities, InstantSource.system()),
                 CertificateNames.ANY, RevokedSerials.NONE, TlsOptions.SourceAddress.ANY);

@@ -39,7 +39,8 @@ public final class OwnCertificates {
     }
 
     /**
-     * Checks what any end checks that connects to one of {@code hosts}. The authorities of that end are unknown here.
+     * Checks the certificate as a client would that connects to one of {@code hosts}. The issuer is not checked, because the client's
+     * authorities are unknown here.
      *
      * @throws CertificateException if the certificate is out of date, not for servers, or lacks one of the names
      */
@@ -53,7 +54,8 @@ public final class OwnCertificates {
     }
 
     /**
-     * Checks what a peer with the same authorities and rules checks, in both directions.
+     * Checks the certificates for both directions, as a peer with the same authorities and rules
+     * would.
      *
      * @throws CertificateException if such a peer would refuse a certificate
      */

@@ -38,7 +38,7 @@ public final class SelfSigned {
      * elliptic-curve key on P-256. Only the owner can read the key. Blocks.
      *
      * @param hosts the names and addresses in the certificate; no peer checks them
-     * @param clock provides the begin of the certificate's validity, which lasts for
+     * @param clock provides the start of the certificate's validity, which lasts for
      *     {@link #VALIDITY}
      * @throws TlsFileException if the existing files are not a certificate and its key
      * @throws IOException if the files cannot be written
@@ -48,7 +48,7 @@ public final class SelfSigned {
         return in(directory, hosts, VALIDITY, clock);
     }
 
-    /** As above, for a new certificate that is valid for {@code validity}. */
+    /** Like the other {@code in}, but a new certificate is valid for {@code validity}. */
     public static PeerTls in(Path directory, List<String> hosts, Duration validity,
             InstantSource clock) throws IOException {
         var tls = new PeerTls(directory.resolve("cert.pem"), directory.resolve("key.pem"),

@@ -26,7 +26,7 @@ final class SourceNames {
         check(certificate, address, ReverseNames::of);
     }
 
-    /** As above; {@code reverse} returns all names of an address. */
+    /** Checks {@code certificate} against {@code address}; {@code reverse} returns all names of an address. */
     static void check(X509Certificate certificate, String address,
             Function<InetAddress, List<String>> reverse) throws CertificateException {
         List<String> hosts = CertificateNames.hosts(certificate);

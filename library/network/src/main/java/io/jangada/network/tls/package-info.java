@@ -1,7 +1,6 @@
 /**
- * TLS between peers: which files, whom to trust, contexts that follow the files as they change, and
- * certificates made on the spot. Knows nothing of frames. Contexts may be used by any thread; files are
- * read where blocking is allowed.
+ * TLS between peers: its files, the rules of trust, contexts that reload changed files, and self-signed certificates. Any thread may use a
+ * context. Only threads that may block read the files.
  */
 @NullMarked
 package io.jangada.network.tls;
