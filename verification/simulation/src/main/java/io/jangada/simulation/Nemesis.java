@@ -5,7 +5,6 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.wal.disk.DiskFaults;
 import io.jangada.wal.disk.MemoryDisk;
-import io.jangada.wal.disk.Tear;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -341,10 +340,7 @@ final class Nemesis {
             if (!haveLost.add(seat.id())) {
                 members.stream().filter(other -> other != seat).forEach(Seat::dropCopies);
             }
-            world.crash(seat, Tear.LOSE_ALL);
-            world.trace().tell("member " + seat.id() + " loses something");
-            seat.recoversAt(world.invariants().appliedMax());
-            world.invariants().forgot(seat.id(), fault == Fault.DAMAGE);
+            world.crashForLoss(seat, fault);
             seat.disk().faults(DiskFaults.NONE); // They are meant for the member; its next start brings them back.
             blow.strike(seat);
             comeBack(seat);

@@ -447,6 +447,14 @@ final class World implements SimulatedMember.Ends, MemberView {
         seat.disk().restart(tear);
     }
 
+    /** Crashes the machine, and tells the checks that {@code fault} is about to destroy data on its disk. */
+    void crashForLoss(Seat seat, Fault fault) {
+        crash(seat, Tear.LOSE_ALL);
+        trace.tell("member " + seat.id() + " loses something");
+        seat.recoversAt(invariants.appliedMax());
+        invariants.forgot(seat.id(), fault == Fault.DAMAGE);
+    }
+
     /**
      * Crashes the machine, if its process runs, and starts it again later. It may soon crash again.
      */

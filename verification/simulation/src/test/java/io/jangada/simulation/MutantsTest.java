@@ -4,8 +4,10 @@ package io.jangada.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -13,28 +15,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bugs that {@code verification/simulation/mutants} plants: that each can still be planted; whether it dies, the command finds out. */
+/**
+ * Checks that the patches of all planted bugs still apply. The commands {@code mutants} and {@code regressions} check that
+ * the bugs are found.
+ */
 class MutantsTest {
-    private static final Path PATCHES = Path.of("src/mutants");
+    private static final Path MUTANTS = Path.of("src/mutants");
+    private static final Path REGRESSIONS = Path.of("src/regressions");
     private static final Path ROOT = Path.of("../..");
     private static final int COUNT_MIN = 40;
 
     static List<Path> patches() throws IOException {
-        try (Stream<Path> files = Files.list(PATCHES)) {
+        return Stream.concat(list(MUTANTS).stream(), list(REGRESSIONS).stream()).toList();
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();
         }
     }
 
     @Test
-    void thereAreMany() throws IOException {
-        assertThat(patches()).hasSizeGreaterThanOrEqualTo(COUNT_MIN);
+    void mutantsAreManyAndNumbered() throws IOException {
+        assertThat(list(MUTANTS)).hasSizeGreaterThanOrEqualTo(COUNT_MIN)
+                .allMatch(
+                        patch -> patch.getFileName().toString().matches("\\d{3}-[a-z-]+\\.patch"));
+    }
+
+    @Test
+    void everyScenarioHasABugAndEveryBugAScenario() throws Exception {
+        List<Method> named = new ArrayList<>();
+        for (Path patch : list(REGRESSIONS)) {
+            named.add(Regressions.scenario(PlantedBug.read(patch)));
+        }
+        assertThat(Stream.of(MemberScenariosTest.class, SimulatorScenariosTest.class)
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .filter(method -> method.isAnnotationPresent(Test.class))).hasSameElementsAs(named);
     }
 
     @ParameterizedTest
     @MethodSource("patches")
     void saysInWordsWhatIsBroken(Path patch) throws IOException {
         assertThat(PlantedBug.read(patch).what()).matches("[A-Z].*[^|].*\\.");
-        assertThat(patch.getFileName().toString()).matches("\\d{3}-[a-z-]+\\.patch");
     }
 
     @ParameterizedTest

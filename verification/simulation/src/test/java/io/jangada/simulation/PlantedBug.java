@@ -15,18 +15,22 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A bug that {@code verification/simulation/mutants} plants: a patch, whose first line says what is broken.
+ * A bug, read from a patch.
  *
- * @param faults which are at work with every seed that hunts it; none if those that the seed chooses are
+ * @param what the patch's first line, which says what is broken
+ * @param faults the faults with which {@link Hunt} runs every seed; empty if each seed chooses its own
+ * @param scenario the test that {@link Regressions} runs, as {@code Class.method}; empty if the patch names none
  */
-record PlantedBug(String name, String what, Set<Fault> faults, List<Change> changes) {
+record PlantedBug(String name, String what, Set<Fault> faults, String scenario,
+        List<Change> changes) {
 
     private static final String SUFFIX = ".patch";
     private static final String FAULTS = "Faults: ";
+    private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
 
-    /** What a file has from about {@code line} on, and what it has there when the bug is planted. */
+    /** One hunk. It replaces the occurrence of {@code before} that is nearest to {@code line}. */
     record Change(Path file, int line, List<String> before, List<String> after) {
         private void apply(List<String> source) {
             int place = IntStream.rangeClosed(0, source.size() - before.size()).boxed()
@@ -50,7 +54,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, List<Change> chan
         }
     }
 
-    /** What the files that the bug changes are when it is planted. */
+    /** Returns the lines of each changed file, with the bug in them. */
     Map<Path, List<String>> sources(Path root) throws IOException {
         Map<Path, List<String>> sources = new TreeMap<>();
         for (Change change : changes) {
@@ -68,12 +72,15 @@ record PlantedBug(String name, String what, Set<Fault> faults, List<Change> chan
         List<String> lines = Files.readAllLines(patch);
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         List<Change> changes = new ArrayList<>();
+        String scenario = "";
         Path file = patch;
         for (String line : lines) {
             if (line.startsWith(FAULTS)) {
                 for (String fault : line.substring(FAULTS.length()).split(",", -1)) {
                     faults.add(Fault.valueOf(fault));
                 }
+            } else if (line.startsWith(SCENARIO)) {
+                scenario = line.substring(SCENARIO.length());
             } else if (line.startsWith(FILE)) {
                 file = Path.of(line.substring(FILE.length()));
             } else if (line.startsWith(CHANGE)) {
@@ -85,6 +92,6 @@ record PlantedBug(String name, String what, Set<Fault> faults, List<Change> chan
         }
         String name = patch.getFileName().toString();
         return new PlantedBug(name.substring(0, name.length() - SUFFIX.length()), lines.getFirst(),
-                faults, changes);
+                faults, scenario, changes);
     }
 }

@@ -1,0 +1,259 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import static io.jangada.simulation.ScriptedCluster.has;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.ReadResult;
+import io.jangada.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Bugs that the simulator has found in members, each as a script. A patch in {@code src/regressions} puts each bug back, and the command
+ * {@code regressions} checks that its script then fails.
+ */
+class MemberScenariosTest {
+    private final ScriptedCluster cluster = new ScriptedCluster();
+
+    /**
+     * Member 3 loses its disk, and an operator copies the new disk during the recovery. Later the member starts from that copy, and so
+     * loses data again. It must report this loss with a new token. The leader has ended the loss with the old token, and would not help.
+     */
+    @Test
+    void copyFromDuringARecoveryRecoversAgain() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.wipe(3);
+        cluster.await("member 3 is a learner",
+                () -> cluster.status(1).confState().learners().contains(3L));
+        MemoryDisk copy = cluster.disk(3).copy();
+        cluster.awaitRightToVote(3);
+        cluster.write(3, "after the copy");
+
+        cluster.restartOn(3, copy);
+        cluster.awaitRightToVote(3);
+
+        assertThat(cluster.applied(3)).containsExactly("after the copy");
+    }
+
+    /**
+     * Member 3 loses its disk, and its report of the loss does not arrive. The leader still believes that the member has the
+     * entries that it acknowledged, so the member refuses every append. After two refusals the leader must wait for the next
+     * heartbeat. Otherwise the two exchange the same messages as fast as the network allows.
+     */
+    @Test
+    void leaderRepeatsARefusedAppendOncePerHeartbeat() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.drop(parcel -> parcel.from() == 3 && parcel.message().isEmpty());
+        cluster.wipe(3);
+        cluster.write(1, "a");
+        cluster.runSeconds(1);
+
+        List<Message> refusals = new ArrayList<>();
+        cluster.whenSent(Message.AppendReject.class, refusals::add);
+        cluster.runSeconds(1);
+
+        assertThat(refusals.size()).as("refusals during ten heartbeats").isBetween(1, 2 * 10);
+    }
+
+    /**
+     * Member 3 misses an election and learns the new term from a heartbeat, so it stores neither a vote nor an entry. It reports the term
+     * to its peers, and crashes. It must have forced the term to disk. Otherwise the peers conclude that it has lost data.
+     */
+    @Test
+    void termWithoutAVoteSurvivesACrash() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.drop(parcel -> parcel.to() == 3
+                && (has(parcel, Message.VoteRequest.class)
+                        || has(parcel, Message.AppendRequest.class)));
+        cluster.restart(1);
+        cluster.elect(2);
+        cluster.runSeconds(1);
+        assertThat(cluster.status(3).term()).isEqualTo(cluster.status(2).term());
+
+        cluster.restart(3);
+        cluster.runSeconds(1);
+
+        assertThat(cluster.status(3).votes()).as("member 3 may vote").isTrue();
+    }
+
+    /**
+     * The leader's disk fills up, and its attempts to hand over get lost. Then the disk has room again. A follower in that position gets
+     * the entries that it has missed. The leader must not treat itself like that: a message to itself breaks an invariant and stops it.
+     */
+    @Test
+    void leaderWhoseDiskHasRoomAgainSendsItselfNothing() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.drop(Message.TimeoutNow.class);
+        cluster.disk(1).capacityBytes(1);
+        cluster.await("the leader refuses writes",
+                () -> cluster.result(
+                        cluster.propose(1, "x".repeat(1_000))) instanceof ProposalResult.Refused);
+        cluster.runSeconds(1);
+
+        cluster.disk(1).capacityBytes(Long.MAX_VALUE);
+        cluster.runSeconds(3);
+
+        assertThat(cluster.status(1).stopped()).as("the leader has stopped").isFalse();
+        cluster.write(1, "with room");
+    }
+
+    /**
+     * Member 2 recovers from a loss: it becomes a learner, and then a voter again. No entry follows that promotion. Then all members
+     * crash, and member 1 loses its disk. The others must still know that the promotion is committed. Otherwise they fall back to the
+     * voters 1 and 3, of which only one may vote.
+     */
+    @Test
+    void promotionSurvivesACrashOfAllMembers() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.wipe(2);
+        cluster.awaitRightToVote(2);
+        cluster.runSeconds(1);
+
+        cluster.wipe(1);
+        cluster.restart(2);
+        cluster.restart(3);
+
+        cluster.elect(3);
+        cluster.write(3, "after the crash");
+    }
+
+    /**
+     * An operator copies the disk of an isolated leader, whose last two entries are not committed. The next leader replaces them, and
+     * member 1 acknowledges the new entries. Then it starts from the copy. Heartbeats now say that both indexes are committed, but the
+     * member has the old entries there. It must not apply them.
+     */
+    @Test
+    void heartbeatDoesNotCommitTheEntriesOfAnOlderCopy() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.write(1, "first");
+        cluster.isolate(1);
+        var unused = List.of(cluster.propose(1, "replaced"), cluster.propose(1, "replaced too"));
+        cluster.elect(2);
+        MemoryDisk copy = cluster.disk(1).copy();
+        cluster.write(2, "second");
+        cluster.heal();
+        cluster.runSeconds(1);
+        assertThat(cluster.applied(1)).containsExactly("first", "second");
+
+        cluster.drop(parcel -> parcel.to() == 1 && !has(parcel, Message.Heartbeat.class));
+        cluster.restartOn(1, copy);
+        cluster.runSeconds(1);
+
+        assertThat(cluster.status(1).leader()).isEqualTo(2);
+        assertThat(cluster.applied(1)).containsExactly("first");
+    }
+
+    /**
+     * Members 1 and 2 commit a write, while member 3 has never heard of them. Member 1 loses its disk and is back at once. Member 2 answers
+     * that it has just heard another run of member 1, which may still be alive. Member 3 has no objection, and that makes a majority.
+     * Member 1 must still wait for member 2. Otherwise it could elect member 3, which lacks the write.
+     */
+    @Test
+    void wipedMemberWaitsForAPeerThatHasJustHeardItsEarlierRun() throws IOException {
+        commitWithoutMember3();
+
+        cluster.wipe(1);
+
+        assertMember1VotesOnlyAfterRecovery();
+    }
+
+    /**
+     * Again only member 2 knows the run that member 1 has lost. This time the questions of member 1 do not reach it, so it never answers.
+     * But its own reports arrive, and name that run. Member 1 must take them as a reason to wait.
+     */
+    @Test
+    void wipedMemberWaitsForAPeerThatItHearsButCannotReach() throws IOException {
+        commitWithoutMember3();
+
+        cluster.cut(1, 2);
+        cluster.wipe(1);
+
+        assertMember1VotesOnlyAfterRecovery();
+    }
+
+    private void commitWithoutMember3() throws IOException {
+        cluster.isolate(3);
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.write(1, "a");
+        cluster.heal();
+    }
+
+    private void assertMember1VotesOnlyAfterRecovery() {
+        cluster.runSeconds(1);
+        assertThat(cluster.status(1).votes()).as("member 1 may vote").isFalse();
+        cluster.heal();
+        cluster.elect(2);
+        cluster.awaitRightToVote(1);
+        assertThat(cluster.applied(1)).containsExactly("a");
+    }
+
+    /**
+     * The removal of member 4 is committed, but the leader has not applied it. A read waits, because only two of four voters confirm it.
+     * Then the leader applies the removal, and two of three are enough. Its status must show the three voters before the answer leaves.
+     * Otherwise the read seems to be confirmed without a quorum.
+     */
+    @Test
+    void statusShowsTheVotersThatConfirmARead() throws IOException {
+        cluster.bootstrap(4);
+        cluster.elect(1);
+        cluster.pauseApplyLoop(1);
+        var unused = cluster.node(1).changeMembership(new ConfChange.V1(0,
+                new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 4), Bytes.EMPTY));
+        cluster.runMillis(10);
+        cluster.isolate(3);
+        cluster.isolate(4);
+        CompletableFuture<ReadResult> read = cluster.node(2).readIndex();
+        cluster.runMillis(10);
+        assertThat(read).isNotDone();
+
+        List<Long> voters = new ArrayList<>();
+        cluster.whenSent(Message.ReadIndexResponse.class,
+                answer -> voters.addAll(cluster.status(1).confState().voters()));
+        cluster.resumeApplyLoop(1);
+
+        assertThat(cluster.result(read)).isInstanceOf(ReadResult.Ready.class);
+        assertThat(voters).containsExactly(1L, 2L, 3L);
+    }
+
+    /**
+     * A member's disk fails right after the start, and its group stops before the program has added an observer. The observer must still
+     * learn of the failure. Otherwise the program keeps running with a dead group.
+     */
+    @Test
+    void lateObserverLearnsThatTheGroupHasStopped() throws IOException {
+        cluster.bootstrap(1);
+        cluster.disk(1).failForces(Integer.MAX_VALUE);
+        cluster.runSeconds(1);
+        assertThat(cluster.status(1).stopped()).isTrue();
+
+        List<Throwable> failures = new ArrayList<>();
+        cluster.node(1).addObserver(new RaftObserver() {
+            @Override
+            public void stopped(Optional<Throwable> failure) {
+                failure.ifPresent(failures::add);
+            }
+        });
+        cluster.runSeconds(1);
+
+        assertThat(failures).singleElement().isInstanceOf(IOException.class);
+    }
+}
