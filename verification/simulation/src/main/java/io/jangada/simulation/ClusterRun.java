@@ -63,7 +63,7 @@ final class ClusterRun {
         }
     }
 
-    /** The cluster applies {@code command} for the first time. */
+    /** Passes {@code command} to the checks when the first member applies it. */
     private void applied(Expiries expiries, Command command, ApplyResult result) {
         InternalRaftRequest request;
         try {
@@ -94,7 +94,7 @@ final class ClusterRun {
         nemesis.begin();
     }
 
-    /** Goes on with faults until the simulator's clock shows {@code nanos}. */
+    /** Runs with faults until the simulator's clock shows {@code nanos}. */
     void runTo(long nanos) {
         runUntil(() -> false, Duration.ofNanos(Math.max(0, nanos - world.loops().clock().nanos())));
     }
@@ -117,8 +117,8 @@ final class ClusterRun {
     }
 
     /**
-     * Runs until {@code reached} is true or {@code span} is over. Throws a violation that a member
-     * caught: a member treats any exception in its task as its own failure, and stops.
+     * Runs until {@code reached} is true or {@code span} is over. Throws the first violation, even if a member has caught it.
+     * A member treats any exception in its tasks as its own failure, and only stops.
      */
     private boolean runUntil(BooleanSupplier reached, Duration span) {
         boolean was = world.loops().runUntil(
@@ -155,7 +155,8 @@ final class ClusterRun {
     }
 
     /**
-     * Uses only current members. Another running process may have been removed without knowing it.
+     * Repeats a write of {@code client} until it succeeds. It goes only to current members, because a removed process may
+     * still run.
      */
     private void write(SimulatedClient client, Set<SimulatedClient> done) {
         client.write(members(), written -> {

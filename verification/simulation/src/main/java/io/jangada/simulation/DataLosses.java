@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks members that lost acknowledged data and know it from their start. Such a member must not
- * vote, and others must not count it, until it has everything that was committed before the loss
- * (Raft thesis 3.8; ADR 5).
+ * Checks the members that have lost acknowledged data, and whose disk shows the loss when they start. Such a member must
+ * first get back all entries that were committed before the loss. Until then it must not vote or count for a quorum (Raft
+ * thesis 3.8; ADR 5).
  */
 final class DataLosses {
     /**
@@ -24,10 +24,7 @@ final class DataLosses {
      * For each member, the peers that it has received messages from since it got its current disk.
      */
     private final Map<Long, Set<Long>> acquaintances = new HashMap<>();
-    /**
-     * The members with a loss that a later change has made learners. Such a learner has everything
-     * once it becomes a voter again.
-     */
+    /** The members that became learners after their loss. The leader promotes them only when they have caught up. */
     private final Set<Long> learners = new HashSet<>();
 
     /**
@@ -57,7 +54,7 @@ final class DataLosses {
         return conf.voters().contains(member) || conf.votersOutgoing().contains(member);
     }
 
-    /** Checks the status of {@code member}. */
+    /** Checks that {@code member} has caught up if its status says that it may vote. That ends its loss. */
     void look(long member, RaftStatus status) {
         Long loss = losses.get(member);
         if (loss == null || !status.votes()) {
@@ -71,7 +68,10 @@ final class DataLosses {
         losses.remove(member);
     }
 
-    /** {@code member} received a message from {@code peer}, and remembers that it knows it. */
+    /**
+     * Notes that {@code member} received a message from {@code peer}. A message that arrives while the peer has a loss does
+     * not count.
+     */
     void met(long member, long peer) {
         if (!losses.containsKey(peer)) {
             acquaintances.computeIfAbsent(member, ignored -> new HashSet<>()).add(peer);
@@ -90,7 +90,7 @@ final class DataLosses {
                 && inForce.stream().allMatch(conf -> isVoter(conf, member));
     }
 
-    /** Checks {@code message} as it leaves its sender. */
+    /** Checks that a member with a loss neither grants a vote nor asks for one. */
     void sent(Message message) {
         boolean votes = message instanceof Message.VoteRequest
                 || (message instanceof Message.VoteResponse one && one.granted());

@@ -7,15 +7,14 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Watches the calls that members make to their disks. A running member reads its log for two reasons
- * (ADR 15): a background thread reads entries back, or the log's thread copies a group. This class makes
- * the first slow, and lets machines crash during the second.
+ * Causes faults while a running member reads its log (ADR 15). If a background thread reads old entries back, the read may
+ * be slow. If the log's thread copies a group's entries to a new segment, the machine may crash.
  */
 final class DiskCalls {
     private static final int CRASH_ONE_IN = 3;
-    /** A busy log copies many times a second. */
+    /** The minimum time between two such crashes. A busy log copies entries many times a second. */
     private static final long CRASHES_APART_NANOS = Duration.ofSeconds(4).toNanos();
-    /** About the number of disk operations until a new segment has its name. */
+    /** Roughly how many disk operations the log needs to write and rename a new segment. */
     private static final int REWRITE_OPERATIONS = 10;
     private static final int SLOW_ONE_IN = 8;
     private static final Duration SLOW = Duration.ofMillis(300);

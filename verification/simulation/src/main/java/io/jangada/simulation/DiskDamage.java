@@ -113,7 +113,7 @@ final class DiskDamage {
         }
     }
 
-    /** Returns a position, in half of all cases that of the last byte with data. */
+    /** Returns the offset of the last byte in half of the calls, and a random offset otherwise. */
     private long recent(long bytes) {
         return chance.once(2) ? bytes - 1 : chance.below(bytes);
     }
@@ -168,10 +168,7 @@ final class DiskDamage {
         }
     }
 
-    /**
-     * Returns the length of the file without the repeated last 8 bytes. The unused end of a segment
-     * consists of such repetitions.
-     */
+    /** Returns the length of the data in the file. A pattern of 8 bytes fills the unused end of a segment, and does not count. */
     private static long written(MemoryDisk disk, Path path) throws IOException {
         try (DiskFile file = disk.copy().open(path)) {
             ByteBuffer content = ByteBuffer.allocate((int) file.bytes());

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes calls to the disk of one member fail for a while, chosen at random. For one thread. */
+/** Makes random calls to one member's disk fail, or makes the disk seem full. For one thread. */
 final class DiskTrouble implements DiskFaults {
     private static final int CALM_MAX = 40;
     private static final int FAILURES_MAX = 3;
@@ -21,7 +21,7 @@ final class DiskTrouble implements DiskFaults {
     private int failures;
     private Room room = Room.FOR_ALL;
 
-    /** What the full disk has no room for. */
+    /** The operations for which the disk has room. */
     private enum Room {
         FOR_ALL, NOT_FOR_FILES, NOT_FOR_CHANGES
     }
@@ -33,16 +33,13 @@ final class DiskTrouble implements DiskFaults {
         chance = Chance.of(seed, "disk-" + member);
     }
 
-    /** Makes some of the next calls fail, whatever they do. */
+    /** Lets a random number of calls succeed, and then makes one to three calls of any kind fail. */
     void fail() {
         calm = chance.between(0, CALM_MAX);
         failures = chance.between(1, FAILURES_MAX);
     }
 
-    /**
-     * Fills the disk: it has no room for new files, or for any change, as on a copy-on-write file
-     * system.
-     */
+    /** Fills the disk. It then refuses either new files only, or every change, as a full copy-on-write file system does. */
     void fill() {
         room = chance.once(2) ? Room.NOT_FOR_FILES : Room.NOT_FOR_CHANGES;
     }

@@ -55,7 +55,7 @@ final class MemberChanges {
         });
     }
 
-    /** Adds voters one by one until there is a machine for each of the scenario's. A forced cluster begins with one. */
+    /** Adds voters one by one until the cluster has as many as the scenario says. A forced cluster begins with a single voter. */
     void grow() {
         if (world.seats().size() < world.scenario().count(Size.VOTERS)) {
             world.later(chance.span(World.SHORT, Duration.ofSeconds(2)), () -> {
@@ -122,9 +122,11 @@ final class MemberChanges {
     }
 
     /*
-     * 1. The leader of two removes the other one, and its disk is slow. 2. The other one hears that it is a learner, and gets an entry that
-     * the leader has yet to store. 3. The leader crashes, and forgets that the change is committed. It asks for a vote that it does not
-     * need, and does not get it (etcd-io/etcd#12359).
+     * Provokes etcd-io/etcd#12359:
+     * 1. The leader of two voters removes the other voter, while its own disk is slow.
+     * 2. The other member becomes a learner, and gets an entry that the leader has not stored yet.
+     * 3. The leader crashes, and forgets that the change is committed.
+     * 4. It believes that it needs the vote of the other member, which refuses because its log is longer.
      */
     private void removeAndCrash(SimulatedMember leader, long other) {
         world.forcesTake(leader.id(), SLOW_FORCE);

@@ -13,9 +13,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Causes the faults that the scenario allows, one after the other, and repairs each after a while.
- * One intact copy of all committed data always remains: at most one member at a time has lost
- * forced data, until it has recovered it.
+ * Causes the faults that the scenario allows, one after the other, and repairs each after a while. A member loses forced
+ * data only while no other member recovers from a loss. So an intact copy of all committed data always remains.
  */
 final class Nemesis {
     /** The rare points for the kinds of partitions in {@link #partition}. */
@@ -36,9 +35,8 @@ final class Nemesis {
     private final Upgrades upgrades;
     private final Flaps flaps;
     /**
-     * The members whose directory once recorded a loss. A second loss on the same member also
-     * destroys that record (ADR 5). Then no other member may return to a copy from the time when it
-     * knew of the first loss.
+     * The members that have lost data before. A second loss may destroy the member's record of the first (ADR 5). Older copies
+     * of the other members' disks may still know the run that it lost first, so the second loss drops those copies.
      */
     private final Set<Long> haveLost = new HashSet<>();
     private boolean over;
@@ -157,9 +155,7 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Returns the role of {@code seat} in the leader's configuration, or nothing if it is unknown.
-     */
+    /** Returns the role of {@code seat} in the leader's configuration. Without a leader, every member counts as a follower. */
     private Marks.Target target(Seat seat) {
         return world.leader().map(leader -> {
             if (leader.id() == seat.id()) {
@@ -226,10 +222,7 @@ final class Nemesis {
         });
     }
 
-    /**
-     * Suspends a machine. Either its peers keep their messages and send them again, or the messages
-     * are lost and the peers connect again later.
-     */
+    /** Suspends a machine. Messages to it either wait until it wakes up, or are lost because its links are cut. */
     private void suspend(Seat seat) {
         MemberLoops loops = seat.process().orElseThrow().loops();
         boolean loses = chance.once(2);
@@ -333,7 +326,7 @@ final class Nemesis {
         if (may && !candidates.isEmpty()) {
             Seat seat = chance.oneOf(candidates);
             if (seat.members().size() == 1) {
-                // A member that knows only itself would begin alone until it hears of the others.
+                // Its configuration names no peer, so on an empty disk it would begin a cluster alone.
                 return;
             }
             world.marks().see(fault, target(seat));
@@ -341,7 +334,7 @@ final class Nemesis {
                 members.stream().filter(other -> other != seat).forEach(Seat::dropCopies);
             }
             world.crashForLoss(seat, fault);
-            seat.disk().faults(DiskFaults.NONE); // They are meant for the member; its next start brings them back.
+            seat.disk().faults(DiskFaults.NONE); // Calls fail again from the next start on.
             blow.strike(seat);
             comeBack(seat);
             if (faults.contains(Fault.RELAPSE)) {
@@ -365,10 +358,9 @@ final class Nemesis {
     }
 
     /**
-     * Like {@link #lose}, but for losses that leave no sign on the disk: the last writes, or a part
-     * of the current run. Such a member goes on as if it had lost nothing, if it only hears from
-     * peers that lag behind or saw none of its promises (ADR 5). So this happens only while all
-     * members have the same state.
+     * Like {@link #lose}, for a loss that leaves no sign on the disk, such as that of the last writes. Only a peer that saw
+     * the lost promises can reveal it (ADR 5). So this fault happens only while all members have the leader's term and have
+     * applied its whole log.
      */
     private void loseUnseen(Fault fault, Blow blow, Predicate<Seat> whom) {
         Optional<RaftStatus> leader = world.leader().map(leads -> leads.node().status());
@@ -385,8 +377,8 @@ final class Nemesis {
     }
 
     /**
-     * Makes a read fail. A sector that stays unreadable is a loss. A single failed read, while the
-     * process runs or starts, must not become one.
+     * Makes a sector unreadable for good, or makes a single read fail while the process runs or starts. Only the unreadable
+     * sector counts as a loss of data.
      */
     private void failReads(Fault fault) {
         switch (chance.between(0, 2)) {

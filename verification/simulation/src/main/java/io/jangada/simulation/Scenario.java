@@ -15,11 +15,11 @@ import java.util.Set;
  * and the faults. Immutable.
  *
  * @param seed the seed
- * @param sizes the number of each {@link Size}
+ * @param sizes the value of each {@link Size}
  * @param options the configuration of members and clients
  * @param faults the faults that happen
  * @param calm the average time between two faults
- * @param span the time of the hostile part
+ * @param span how long faults happen
  */
 public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set<Fault> faults,
         Duration calm,
@@ -28,7 +28,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
     private static final int CROWD_MAX = 10;
     private static final Duration MILD_PAUSE_MIN = Duration.ofMillis(20);
     private static final int MILD_RATE = 200;
-    /** The faults that leave running members and their links alone. */
+    /** The faults that neither stall a running member nor lose or delay its messages. */
     private static final Set<Fault> MILD = EnumSet.of(Fault.KILL, Fault.REPLAY, Fault.DRIFT);
 
     /**
@@ -49,7 +49,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
             Duration pause, int keys) {
 
         /**
-         * Options with a sender of snapshots, which has no effect.
+         * Creates options, and ignores {@code snapshotSender}.
          *
          * @deprecated the leader sends all snapshots
          */
@@ -104,7 +104,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         }
         boolean isMild = Chance.of(seed, "mild").once(8);
         if (isMild) {
-            chosen.retainAll(MILD); // The promises about time hold only then.
+            chosen.retainAll(MILD); // The promises about time need mild faults.
         }
         Map<Size, Integer> sizes = new EnumMap<>(Size.class);
         sizes.put(Size.VOTERS,
@@ -119,7 +119,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         long segmentBytes = 1L << chance.between(13, 18);
         Chance logs = Chance.of(seed, "logs");
         if (LogLimits.areSmall(seed) || QuietGroup.exists(seed)) {
-            segmentBytes = 1L << logs.between(13, 14); // The log must fill many of them.
+            segmentBytes = 1L << logs.between(13, 14); // The log must fill many segments.
         }
         if (LogLimits.areSmall(seed) && !logs.once(3)) {
             catchUpEntries = LogLimits.LONG_LOG_ENTRIES;
@@ -144,7 +144,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
                 Duration.ofMillis(chance.between(200, 5_000)), span);
     }
 
-    /** The number for {@code size}. */
+    /** The value of {@code size}. */
     public int count(Size size) {
         return sizes.getOrDefault(size, 0);
     }
@@ -154,7 +154,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         return Math.ceilDiv(count(Size.CLIENTS), count(Size.CROWD));
     }
 
-    /** Whether the faults leave running members and their links alone. */
+    /** Whether all faults are {@linkplain #MILD mild}. */
     boolean isMild() {
         return MILD.containsAll(faults);
     }
@@ -185,7 +185,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         return new Scenario(seed, sizes, options, only, calm, span);
     }
 
-    /** Returns the same scenario with a hostile part of {@code time}. */
+    /** Returns the same scenario with faults that happen for {@code time}. */
     public Scenario withSpan(Duration time) {
         return new Scenario(seed, sizes, options, faults, calm, time);
     }

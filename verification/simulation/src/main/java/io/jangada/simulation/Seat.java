@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The machine of a member, with its disk. The member's process may run on it or not. */
+/** The machine of a member. It keeps the disk and the store while the member's processes start and end. */
 final class Seat {
-    /** The version of a program one newer than the current one. */
+    /** The version that an upgrade installs: one above the real version. */
     static final int NEXT_VERSION = Applier.VERSION + 1;
 
     private final long id;
@@ -44,7 +44,7 @@ final class Seat {
      *
      * @param rate the rate of its clock
      * @param how how its process starts if the disk is empty
-     * @param members the members that this first start is told of
+     * @param members the members in its configuration
      * @param trouble the faults of its disk, also after the disk is replaced
      * @param quietGroup the second group of its host
      * @param emptyOrigin the origin of an empty disk
@@ -142,8 +142,8 @@ final class Seat {
     }
 
     /**
-     * Whether the next process runs the current version after one ran the newer version. That may
-     * be too late.
+     * Whether the machine was upgraded, and has the older program again. The cluster's version may be too new for that
+     * program.
      */
     boolean wentBack() {
         return wasUpgraded && version != NEXT_VERSION;
@@ -164,10 +164,7 @@ final class Seat {
         return copy != null;
     }
 
-    /**
-     * Whether the copy is older than the current process. Then the other members know of a process
-     * that the copy does not.
-     */
+    /** Whether a process has started since the copy was made. Then the peers may know a run that the copy does not remember. */
     boolean hasCopyOfAnEarlierRun() {
         return copy != null && copy.run() < runs;
     }
@@ -190,7 +187,7 @@ final class Seat {
         origin = old.origin();
     }
 
-    /** Keeps a copy of the disk that records a loss of data. */
+    /** Keeps a copy for {@link #relapse}. Call it while the member recovers, so that the copy records the loss. */
     void copyOfALoss() {
         copyOfALoss = new Copy(disk.copy(), backend.afterCrash(), origin, runs);
     }
@@ -221,7 +218,7 @@ final class Seat {
         copyOfALoss = null;
     }
 
-    /** The member was removed and never starts again. */
+    /** Marks the member as removed, so that it never starts again. */
     void retire() {
         retired = true;
     }
@@ -231,8 +228,8 @@ final class Seat {
     }
 
     /**
-     * The member lost data. It has recovered when it votes and has applied {@code index}, which is
-     * at least 1.
+     * Notes that the member has lost data. It has recovered when it is a voter, may vote, and has applied {@code index}. An
+     * index of 0 counts as 1.
      */
     void recoversAt(long index) {
         noteDiskFault();

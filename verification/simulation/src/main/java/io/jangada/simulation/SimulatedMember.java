@@ -78,12 +78,12 @@ final class SimulatedMember {
     private final RequestAdmission admission;
     private final LogSpace space;
 
-    /** The objects that a process needs. */
+    /** The parts of the simulator that all processes of a cluster share. */
     record Parts(Scenario scenario, ServerConfig config, VirtualEventLoops world, Wires wires,
             Invariants invariants, MemoryLimits memory, InterruptFlags flags, Trace trace,
             Ends ends) {}
 
-    /** Receives events of processes. */
+    /** Learns when a process stops, leads, or sees certain changes of membership. */
     interface Ends {
         /** The Raft group of {@code member} has stopped. */
         void stopped(SimulatedMember member, Optional<Throwable> failure);
@@ -167,8 +167,8 @@ final class SimulatedMember {
     }
 
     /**
-     * Returns what takes the time for applied commands. In one seed of five, about half of the members
-     * are slow, each with a speed of its own.
+     * Returns a function that keeps the apply loop busy for a given number of commands. In one seed of five, about half of the
+     * members are slow, each with its own speed.
      */
     private IntConsumer speed(Parts parts) {
         long seed = parts.scenario().seed();
@@ -187,7 +187,7 @@ final class SimulatedMember {
         return Chance.of(scenario.seed(), "speeds").once(5);
     }
 
-    /** Publishes the member's memory when the server would: after it has caught up, and the log has a version. */
+    /** Publishes the member's memory limit once the member has caught up and the log has a version, as the server does. */
     private void publishOnceCaughtUp(FirstVersion first) {
         Runnable publish = new Publisher(member, admission.ownBytes(), () -> {})::start;
         Runnable again = () -> member.loop().schedule(() -> publishOnceCaughtUp(first),
@@ -195,7 +195,7 @@ final class SimulatedMember {
         member.readIndex(member.loop(), () -> first.await(publish, again), refusal -> again.run());
     }
 
-    /** Whether the server would propose {@code request}, for all that it knows of the members' memory. */
+    /** Whether {@code request} fits the memory limits that this member knows. Only then would the server propose it. */
     boolean admits(InternalRaftRequest request) {
         if (!request.hasTxn() && !request.hasDeleteRange()) {
             return true;
@@ -219,8 +219,8 @@ final class SimulatedMember {
     }
 
     /**
-     * Whether no other member could repair this one. Then it must keep an unreadable log, as the
-     * server does.
+     * Whether this member is the only voter. No peer could repair it then, so it must keep an unreadable log, as the server
+     * does.
      */
     private boolean isAlone(Seat seat) {
         try (ReadView view = store.view()) {
@@ -239,7 +239,7 @@ final class SimulatedMember {
         return durable(scenario, id, disk, GROUP);
     }
 
-    /** The same for any group of the host. */
+    /** Reads the log of {@code group} on {@code disk}. Returns nothing if the log is damaged or unreadable. */
     static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk, long group) {
         return DurableLog.read(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id), group);
     }
@@ -255,18 +255,18 @@ final class SimulatedMember {
         return Wal.open(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id)).wal();
     }
 
-    /** The files on {@code disk}, for the commands that work without a process. */
+    /** Gives access to a stopped member's files, for exports and forced clusters. */
     static StoppedHost stopped(long id, MemoryDisk disk) {
         return new StoppedHost(disk, new WalIdentity(CLUSTER, id), LOG, DIRECTORY.resolve("snap"));
     }
 
-    /** A state machine for those commands. It knows every version. */
+    /** Creates a state machine for a stopped member's store. It knows every version. */
     static Applier applier(MvccStore store, List<Member> founders) {
         return new Applier(store, listed(founders), new ApplyObserver() {}, new AuthStore(),
                 Seat.NEXT_VERSION);
     }
 
-    /** {@code members} as the server's state lists them. */
+    /** Converts {@code members} to the records that the server stores. */
     static List<io.jangada.api.membership.Member> listed(List<Member> members) {
         return members.stream()
                 .map(one -> io.jangada.api.membership.Member.newBuilder().setID(one.id()).build())
@@ -348,7 +348,7 @@ final class SimulatedMember {
         return leases;
     }
 
-    /** The effects of applied entries outside the store, as in the server. */
+    /** Runs compactions and informs the lease keeper when entries are applied, as the server does. */
     private final class Effects implements ApplyObserver {
         @Override
         public void compacted(long revision) {

@@ -26,7 +26,7 @@ public final class Simulation {
         trace = new Trace(loops.clock());
     }
 
-    /** Runs {@code scenario}. It returns all failures as a verdict and throws none of them. */
+    /** Runs {@code scenario}. A failure becomes the verdict; this method does not throw it. */
     public static Verdict run(Scenario scenario) {
         return SharedThread.call(() -> verdict(scenario));
     }

@@ -27,9 +27,9 @@ final class Wires implements Courier {
     private static final Duration SLOW = Duration.ofMillis(2);
     private static final Duration LATE = Duration.ofSeconds(30);
     private static final int ONE_BY_ITSELF = 8;
-    /** Out of 1,000 messages other than votes. */
+    /** How many of 1,000 messages other than votes arrive late. */
     private static final int LATE_MESSAGES = 50;
-    /** Out of 1,000 votes, which are rare. */
+    /** How many of 1,000 votes arrive late. The share is high because votes are rare. */
     private static final int LATE_VOTES = 400;
 
     private record Link(long from, long to) implements Comparable<Link> {
@@ -61,7 +61,10 @@ final class Wires implements Courier {
     /** Whether messages that leave together mostly arrive together, as in a stream. */
     private final boolean inPieces;
     private final Optional<Bandwidth.Limits> limits;
-    /** An application's own network need not do that. Then its buffers overflow. */
+    /**
+     * Whether a sender learns that a link is congested. An application's own network may not report that; buffers then
+     * overflow.
+     */
     private final boolean reportsCongestion;
     private final Invariants invariants;
     private final InterruptFlags flags;
@@ -95,8 +98,8 @@ final class Wires implements Courier {
     }
 
     /**
-     * Connects {@code member} to the network. It receives messages at once when they arrive, and
-     * other events in a later task.
+     * Connects {@code member} to the network. The member gets a message in the task that delivers it, and any other event in a
+     * later task.
      */
     Network join(long member) {
         Endpoint endpoint = new Endpoint(hub.join(member, task -> {
@@ -133,8 +136,8 @@ final class Wires implements Courier {
     }
 
     /**
-     * Delays everything to {@code member}, or everything from it, by {@code longer} from now on.
-     * Ends the delay of any other member.
+     * Adds {@code longer} to the delay of all messages to {@code member} if {@code comes} is true, or else of all messages
+     * from it. Only one member has such a delay at a time.
      */
     void crawl(long member, boolean comes, Duration longer) {
         crawlsTo = comes ? member : 0;
@@ -182,7 +185,7 @@ final class Wires implements Courier {
         later(clock.nanos() + span.toNanos(), () -> connect(link));
     }
 
-    /** Tells {@code to} soon that the process of {@code gone} has ended. Members hear that at different times. */
+    /** Tells {@code to}, after a short random delay, that the process of {@code gone} has ended. */
     void reportGone(long to, long gone) {
         Endpoint endpoint = endpoints.get(to);
         if (endpoint != null) {
@@ -203,7 +206,7 @@ final class Wires implements Courier {
                     && !cut.contains(new Link(member, peer))) {
                 reportGone(peer, member);
             }
-            hub.disconnect(peer, member); // Otherwise the hub would report it to all at once.
+            hub.disconnect(peer, member); // Otherwise the hub would tell all peers at once.
         });
         if (ended != null) {
             ended.close();
@@ -230,7 +233,10 @@ final class Wires implements Courier {
                 : connection.bandwidth.queuedBytes(clock.nanos());
     }
 
-    /** Whether a quarter of the link's buffer is taken, as in the real network. */
+    /**
+     * Whether the sender sees the link as congested. As in the real network, that begins when a quarter of the link's buffer
+     * is full.
+     */
     private boolean isCongested(long from, long to) {
         return !healed && reportsCongestion && limits.isPresent()
                 && queuedBytes(from, to) > limits.get().bufferBytes() / 4;
@@ -317,7 +323,7 @@ final class Wires implements Courier {
         }
     }
 
-    /** Begins a new piece for what is sent from now on. It leaves after {@code waitNanos}. */
+    /** Begins a new {@link Piece}, whose messages arrive together. It waits {@code waitNanos} for the link before it leaves. */
     private void begin(Link link, Connection connection, boolean late, long waitNanos) {
         long now = clock.nanos();
         long span = waitNanos + chance.nanos(QUICK, late ? Duration.ofSeconds(2) : SLOW);
@@ -352,9 +358,8 @@ final class Wires implements Courier {
     }
 
     /**
-     * Whether a second copy of the message must do no harm. That holds for every message except a
-     * proposal to the leader, because each copy of it would make an entry. Members and connections
-     * deliver a proposal only once.
+     * Whether the simulator may deliver the parcel twice. Raft tolerates that for every message except a proposal, where each
+     * copy would become an entry. Real connections deliver a proposal at most once.
      */
     private static boolean mayComeTwice(Parcel parcel) {
         return parcel.message().filter(message -> !(message instanceof Message.Propose))

@@ -37,7 +37,7 @@ final class World implements SimulatedMember.Ends, MemberView {
      * The maximum delay of a task after its due time. A random delay decides the order of tasks.
      */
     static final int TURN_NANOS_MAX = 20_000;
-    /** The limits for most faults and outages. Short ones are more frequent than long ones. */
+    /** Most faults and outages last between {@code SHORT} and {@code LONG}. */
     static final Duration SHORT = Duration.ofMillis(5);
     static final Duration LONG = Duration.ofSeconds(8);
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -112,7 +112,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         voters.forEach(voter -> sit(voter.id(), GroupStart.NEW, voters));
     }
 
-    /** Starts the members. An operator starts those of a restored cluster one after the other. */
+    /** Starts the members: all at once in the first cluster, and at random times in a restored or forced one. */
     void begin() {
         if (oldMembers.isEmpty()) {
             present().forEach(this::start);
@@ -133,12 +133,12 @@ final class World implements SimulatedMember.Ends, MemberView {
         return new World(next, loops, trace, all, lastId());
     }
 
-    /** The highest ID that a machine of this cluster, or of one before it, has had. */
+    /** The highest member ID in this cluster and all earlier ones. */
     long lastId() {
         return seats.keySet().stream().reduce(lastOldId, Math::max);
     }
 
-    /** Ends the processes of machines that crashed in the middle of a write. */
+    /** Checks each member's status. If a disk has crashed during a write, ends the process and starts it again later. */
     private void lookForCrashes() {
         for (Seat seat : running()) {
             seat.look();
@@ -152,7 +152,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         later(LOOK, this::lookForCrashes);
     }
 
-    /** Checks what each process holds in memory and on its disk, and that it catches up. */
+    /** Checks that each process keeps its limits for memory and disk space, and catches up with the leader. */
     private void countBytes() {
         Optional<SimulatedMember> leader = leader();
         for (Seat seat : running()) {
@@ -171,7 +171,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         try {
             process.space().check(process, seat.disk().copy());
         } catch (IOException unreadable) {
-            // The next start checks whether a fault has done that.
+            // The next start checks whether a fault has made the log unreadable.
         }
     }
 
@@ -353,8 +353,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /**
-     * Whether the newest configuration of the others lacks {@code member}. Such a member starts the
-     * group again, as it was told to, and is refused.
+     * Whether {@code member} is missing from the newest configuration that another process has applied. If such a member
+     * starts with an empty disk, it tries to begin the group again, and its peers refuse.
      */
     private boolean wasRemoved(SimulatedMember member) {
         return running().stream()
@@ -370,8 +370,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /**
-     * Upgrades a member again that went back to a program older than the version in force. Only
-     * such a member may fail like this.
+     * Upgrades a member whose program is too old for the cluster's version. That failure is a violation unless the member has
+     * gone back to an older program.
      */
     private void upgradeAgain(Seat seat, NewerVersionException newer) {
         if (!seat.wentBack()) {
@@ -414,8 +414,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /**
-     * Unwinds the task of a process that has ended while it waited for its disk. After an exception,
-     * the task could try again, and change the files of the next process.
+     * Unwinds the task of a process that ended while it waited for its disk. This is an error because the task might catch an
+     * exception, try again, and change the files of the next process.
      */
     private static final class ProcessEnded extends Error {
         private static final long serialVersionUID = 1;
@@ -431,9 +431,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         }
     }
 
-    /**
-     * Makes each force of the log of {@code member} take {@code span} from now on. Zero ends it.
-     */
+    /** Makes each force of the member's log take {@code span}. Only one disk is slow at a time; a span of zero ends the fault. */
     void forcesTake(long member, Duration span) {
         slow = member;
         forces = span;
@@ -537,8 +535,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /**
-     * Ends all other processes: members that were removed without knowing it, and machines that
-     * never became members.
+     * Ends every process that is not in {@code members}. Such a process was removed without knowing it, or never became a
+     * member.
      */
     void retireAllBut(List<SimulatedMember> members) {
         for (Seat seat : running()) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A seed says all: what happens is the same again, in this process and in another, whose hashes have another salt. */
+/** A seed gives the same run each time. That includes another JVM, in which hash codes and the order of sets differ. */
 class DeterminismTest {
     private static final int SEEDS = 6;
 
@@ -25,7 +25,7 @@ class DeterminismTest {
 
     @Tag("thorough")
     @Test
-    void differentSeedsDoNot() {
+    void differentSeedsGiveDifferentRuns() {
         assertThat(TraceHashes.lines(SEEDS)).doesNotHaveDuplicates();
     }
 

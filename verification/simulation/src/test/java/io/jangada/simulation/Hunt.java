@@ -10,8 +10,8 @@ import java.util.EnumSet;
 import java.util.List;
 
 /**
- * Runs one seed after the other until one is broken, for each of the bugs that {@code verification/simulation/mutants} plants: how long
- * it would live. Several processes share the bugs.
+ * The program behind the command {@code mutants}. It plants each bug, and runs seeds until one breaks a promise. Several
+ * processes share the work: the first to create the folder of a bug hunts that bug.
  */
 final class Hunt {
     private static final int OPTIONS = 4;
@@ -25,11 +25,15 @@ final class Hunt {
     }
 
     /**
-     * Prints a line for each bug, whose fields are separated by tabs: its name; {@code killed}, the seed, the seconds it
-     * took and what was broken; or {@code survived}, how many seeds, and the seconds; or {@code not planted} and why.
+     * Prints a line for each bug, with tabs between the fields. The bug's name comes first, and then one of these:
+     * <ul>
+     * <li>{@code killed}, the seed, the seconds, and the violation;
+     * <li>{@code survived}, the number of seeds, and the seconds;
+     * <li>{@code not planted} with the reason.
+     * </ul>
      *
-     * @param arguments the root of the sources; a folder that the processes share; how many seeds at the most, from 1 on;
-     *     for how many virtual seconds the world is hostile; and the patches
+     * @param arguments the root of the sources, a folder that the processes share, the last seed, the virtual seconds with
+     *     faults in each run, and the patches
      */
     public static void main(String[] arguments) throws Exception {
         Path root = Path.of(arguments[0]);

@@ -22,8 +22,8 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bug in the running program, until it is closed. Most bugs die before a new process would have compiled the program to
- * machine code.
+ * Puts a bug into the running JVM by redefining classes; {@link #close} takes it out again. A new JVM for each bug would
+ * spend most of its time warming up.
  */
 final class Planting implements AutoCloseable {
     private static final String CLASS = ".class";
@@ -33,7 +33,7 @@ final class Planting implements AutoCloseable {
 
     private Planting() {}
 
-    /** Called by the JVM before the program starts, as this class is its agent. */
+    /** The JVM calls this before the program starts, because this class is its agent. */
     public static void premain(String options, Instrumentation given) {
         instrumentation = given;
     }
@@ -41,10 +41,9 @@ final class Planting implements AutoCloseable {
     /**
      * Plants {@code bug}.
      *
-     * @param root of the sources
-     * @param classes a folder for what is compiled
-     * @throws IllegalArgumentException if the sources are no longer those that the patch changes, do not compile with it,
-     *     or have other methods or fields than without
+     * @param root the root of the repository
+     * @param classes an empty folder for the compiled classes
+     * @throws IllegalArgumentException if the patch does not apply, does not compile, or adds or removes a method or a field
      */
     static Planting of(PlantedBug bug, Path root, Path classes) throws IOException {
         compile(bug, root, classes);

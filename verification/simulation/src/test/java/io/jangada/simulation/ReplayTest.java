@@ -15,13 +15,13 @@ class ReplayTest {
             Duration.ofSeconds(60));
 
     @Test
-    void theFaultsThatASeedChoseAreThoseThatItChoosesAgain() {
+    void allowingOnlyTheChosenFaultsGivesTheSameScenario() {
         assertThat(Scenario.of(9, PLAIN.faults(), Duration.ofSeconds(60))).isEqualTo(PLAIN);
         assertThat(List.copyOf(PLAIN.faults())).isNotEmpty().isSorted();
     }
 
     @Test
-    void theCommandHasAllThatDiffers() {
+    void commandNamesTheSizesThatDifferFromTheSeed() {
         Scenario scenario = PLAIN.withFaults(Set.of(Fault.SLOW_DISK, Fault.CRASH));
         assertThat(Replay.command(scenario)).isEqualTo(
                 "./jangada simulate --seed 9 --time 60000ms --faults crash,slow-disk");
@@ -33,7 +33,7 @@ class ReplayTest {
     }
 
     @Test
-    void theTestIsOneOfAPromise() {
+    void printedTestNamesTheBrokenPromise() {
         Verdict.Broken broken = new Verdict.Broken(
                 PLAIN.withFaults(Set.of(Fault.KILL)).with(Size.VOTERS, 9), 1, new TreeMap<>(),
                 Duration.ofSeconds(1),

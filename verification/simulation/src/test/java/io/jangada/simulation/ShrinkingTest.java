@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With violations planted: a runner that says of each scenario whether it breaks, and in what. */
+/** Most of these tests replace the simulator by a function that decides which scenarios break which promise. */
 class ShrinkingTest {
     private static final Scenario LARGE = Scenario
             .of(1, EnumSet.allOf(Fault.class), Duration.ofSeconds(60))
@@ -43,7 +43,7 @@ class ShrinkingTest {
     }
 
     @Test
-    void keepsWhatIsNeededAlone() {
+    void keepsOnlyWhatTheViolationNeeds() {
         Verdict.Broken found = broken(needsTwoFaultsAndThreeVoters(LARGE));
         Scenario smallest = Shrinking.shrink(this::needsTwoFaultsAndThreeVoters, found, 1_000)
                 .scenario();
@@ -56,7 +56,7 @@ class ShrinkingTest {
     }
 
     @Test
-    void staysWithThePromise() {
+    void rejectsAScenarioThatBreaksAnotherPromise() {
         Verdict.Broken found = broken(
                 run(LARGE, true, "the first", Duration.ofSeconds(1)));
         Verdict.Broken smallest = Shrinking.shrink(
@@ -77,7 +77,7 @@ class ShrinkingTest {
 
     @Tag("thorough")
     @Test
-    void aRunThatKeepsItsPromisesIsNoSmallerOne() {
+    void rejectsAScenarioThatKeepsItsPromises() {
         Scenario hopeless = LARGE.withSpan(Duration.ofSeconds(2)).withFaults(Set.of(Fault.LOSS));
         Verdict.Broken found = new Verdict.Broken(hopeless, 1, NO_MARKS, Duration.ofSeconds(1),
                 "planted",

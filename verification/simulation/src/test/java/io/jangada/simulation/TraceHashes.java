@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** A program that prints what a few runs did, in hashes. */
+/** Prints the hash of each run's trace, so that a test can compare the runs of two processes. */
 final class TraceHashes {
     private static final Duration SPAN = Duration.ofSeconds(10);
 
@@ -16,7 +16,7 @@ final class TraceHashes {
         lines(Integer.parseInt(args[0])).forEach(System.out::println);
     }
 
-    /** A line for each of the first {@code seeds}. */
+    /** Runs the seeds from 1 to {@code seeds}, and returns a line for each. */
     static List<String> lines(int seeds) {
         return LongStream.rangeClosed(1, seeds).mapToObj(seed -> {
             Verdict verdict = Simulation
