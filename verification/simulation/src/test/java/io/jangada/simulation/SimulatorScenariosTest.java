@@ -105,7 +105,9 @@ class SimulatorScenariosTest {
             Seat only = start(world, 1);
             await(world, "it applies an entry", () -> world.invariants().appliedMax() > 0);
             world.kill(only);
+            // The checks must expect the damage. With crashForLoss, the member would get a new disk.
             world.invariants().forgot(1, true);
+            only.quietGroup().lost();
             only.disk().zeroSector(SEGMENT, 0);
 
             world.start(only);
