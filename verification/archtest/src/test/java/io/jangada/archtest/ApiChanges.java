@@ -37,6 +37,12 @@ final class ApiChanges {
         return releasedApi.size();
     }
 
+    /** The top-level types that programs can see now, and could not see in the release. */
+    List<Class<?>> addedTypes() {
+        return presentApi.values().stream().filter(type -> type.getDeclaringClass() == null
+                && !releasedApi.containsKey(type.getName())).toList();
+    }
+
     /** Describes each type and member that is gone, or has changed so that a program no longer compiles or links. */
     List<String> breaks() {
         List<String> breaks = new ArrayList<>();

@@ -24,8 +24,16 @@ import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
-/** The libraries of one version of Jangada, and the types that they offer to programs. */
-record Jars(List<Path> files) {
+/**
+ * The libraries of one version of Jangada, and the types that they offer to programs.
+ *
+ * @param unexported packages that programs cannot use, although the jars have no descriptor that says so
+ */
+record Jars(List<Path> files, Set<String> unexported) {
+
+    Jars(List<Path> files) {
+        this(files, Set.of());
+    }
 
     /** The jars in {@code folder}. */
     static Jars in(Path folder) throws IOException {
@@ -40,7 +48,7 @@ record Jars(List<Path> files) {
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             Path path = Path.of(entry);
             String name = String.valueOf(path.getFileName());
-            if (Files.isDirectory(path.resolve("io/jangada")) && !name.startsWith("test")) {
+            if (Files.isDirectory(path.resolve("io/jangada")) && !name.contains("test")) {
                 jars.add(pack(path, directory.resolve("part" + jars.size() + ".jar")));
             } else if (name.startsWith("jangada-")) {
                 jars.add(path);
@@ -64,7 +72,7 @@ record Jars(List<Path> files) {
                 chosen.add(file);
             }
         }
-        return new Jars(chosen);
+        return new Jars(chosen, unexported);
     }
 
     /**
@@ -91,12 +99,22 @@ record Jars(List<Path> files) {
         }
     }
 
-    private static Set<String> packages(Path jar) {
+    static boolean isInternal(String packageName) {
+        return (packageName + ".").contains(".internal.");
+    }
+
+    /** The packages that programs can see. */
+    List<String> packages() {
+        return files.stream().flatMap(jar -> packages(jar).stream()).toList();
+    }
+
+    private Set<String> packages(Path jar) {
         ModuleDescriptor module = ModuleFinder.of(jar).findAll().iterator().next().descriptor();
         Set<String> packages = new TreeSet<>(module.isAutomatic() ? module.packages() : Set.of());
         module.exports().stream().filter(export -> !export.isQualified())
                 .forEach(export -> packages.add(export.source()));
-        packages.removeIf(name -> (name + ".").contains(".internal."));
+        packages.removeIf(Jars::isInternal);
+        packages.removeAll(unexported);
         return packages;
     }
 
