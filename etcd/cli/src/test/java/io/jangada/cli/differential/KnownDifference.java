@@ -17,6 +17,7 @@ import io.jangada.api.mvcc.KeyValue;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * The cases in which etcd 3.4 and Jangada answer differently. docs/api.md contains the same table. Constants without texts also differ from
@@ -25,7 +26,8 @@ import java.util.function.UnaryOperator;
  */
 enum KnownDifference {
     /** A range with {@code keys_only}. */
-    KEYS_ONLY_LEASE("Range with `keys_only`", "has the lease of each key", "has no leases") {
+    KEYS_ONLY_LEASE("Range with `keys_only`", "has the lease of each key",
+            "has no leases, unless it is sorted by value") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.toString().contains("keys_only: true")
@@ -71,6 +73,17 @@ enum KnownDifference {
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof TxnRequest && OF_PUTS.contains(etcd.text())
                     && OF_RANGES.contains(jangada.text());
+        }
+    },
+    /** A put in a transaction for which both the key and the lease are missing. */
+    KEY_CHECKED_BEFORE_LEASE("Txn that puts a missing key with `ignore_value` and a missing lease",
+            "`key not found`", "`requested lease not found`") {
+        @Override
+        boolean covers(Call call, Answer etcd, Answer jangada) {
+            return call.request() instanceof TxnRequest
+                    && LEASE_AND_OLD_VALUE.matcher(call.toString()).find()
+                    && etcd.text().equals("etcdserver: key not found")
+                    && jangada.text().equals("etcdserver: requested lease not found");
         }
     },
     /** An error that 3.4 returns with its internal text. */
@@ -139,6 +152,8 @@ enum KnownDifference {
      * progress. The test cancels such a watch at etcd alone.
      */
     WATCH_AFTER_COMPACTION,
+    /** etcd 3.7 ignores a request for progress on a stream without a watch. The test does not send it. */
+    PROGRESS_WITHOUT_A_WATCH,
     /** A malformed request by a user without permission: there are two reasons to refuse it. */
     MALFORMED_AND_DENIED {
         @Override
@@ -150,6 +165,8 @@ enum KnownDifference {
 
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE).setRangeEnd(Draw.ZERO).build();
+    private static final Pattern LEASE_AND_OLD_VALUE = Pattern
+            .compile("lease: \\d+[^}]* ignore_value");
     private static final Set<String> OF_PUTS = Set.of("etcdserver: key not found",
             "etcdserver: requested lease not found");
     private static final Set<String> OF_RANGES = Set.of(

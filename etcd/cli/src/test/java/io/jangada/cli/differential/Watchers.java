@@ -124,7 +124,7 @@ final class Watchers {
         // If a watcher starts in the future, 3.4 still reports progress, but later versions do not (etcd-io/etcd 20221).
         boolean isPresent = open.values().stream()
                 .allMatch(create -> create.getStartRevision() <= duel.revision());
-        if (unproved.isEmpty() && isPresent) {
+        if (unproved.isEmpty() && isPresent && !open.isEmpty()) { // See KnownDifference.PROGRESS_WITHOUT_A_WATCH.
             send(WatchRequest.newBuilder().setProgressRequest(
                     WatchProgressRequest.getDefaultInstance()).build(), 1);
         }

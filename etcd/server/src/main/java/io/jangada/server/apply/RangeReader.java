@@ -201,9 +201,17 @@ public final class RangeReader {
     private static RangeResponse.Builder add(RangeRequest request, List<KeyValue> kvs,
             RangeResponse.Builder to) {
         for (KeyValue kv : kvs) {
-            to.addKvs(KvMessages.message(request.getKeysOnly() ? kv.keyOnly() : kv));
+            to.addKvs(KvMessages.message(request.getKeysOnly() ? keyOnly(request, kv) : kv));
         }
         return to;
+    }
+
+    /** etcd omits the lease too, unless it has read the values to sort by them (etcd: FastKeysOnly). */
+    private static KeyValue keyOnly(RangeRequest request, KeyValue kv) {
+        return request.getSortTarget() == SortTarget.VALUE
+                ? new KeyValue(kv.key(), kv.createRevision(), kv.modRevision(), kv.version(),
+                        ByteString.EMPTY, kv.lease())
+                : kv.keyOnly();
     }
 
     /** The maximum number of keys to read for {@code request}; 0 for the whole range. */

@@ -119,10 +119,10 @@ final class TxnApplier {
         }
     }
 
-    /* Checks the key before the lease. A single put checks the lease first (etcd: checkPut, Put). */
+    /* If both the lease and the key are missing, the error names the lease (etcd: checkPut). */
     private void checkPut(PutRequest put) {
-        checkPresent(put);
         checkLease(put);
+        checkPresent(put);
     }
 
     private void checkPresent(PutRequest put) {

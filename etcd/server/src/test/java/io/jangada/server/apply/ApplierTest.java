@@ -243,7 +243,6 @@ class ApplierTest {
         assertThat(keys(range(all().setMaxCreateRevision(-1)))).isEmpty();
     }
 
-    /** Outside a transaction, the lease is checked first; inside, the key. */
     @Test
     void putWithTwoErrorsReportsTheSameOneAsEtcd() {
         PutRequest put = PutRequest.newBuilder().setKey(utf8("k")).setLease(9)
@@ -251,7 +250,7 @@ class ApplierTest {
         assertThat(refused(internal(put))).isEqualTo(EtcdError.LEASE_NOT_FOUND);
         assertThat(refused(internal(TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put)).build())))
-                .isEqualTo(EtcdError.KEY_NOT_FOUND);
+                .isEqualTo(EtcdError.LEASE_NOT_FOUND);
     }
 
     /** Outside a transaction, a negative revision means the latest one. */
@@ -270,6 +269,18 @@ class ApplierTest {
     private static TxnRequest readAt(long revision) {
         return TxnRequest.newBuilder().addSuccess(
                 RequestOp.newBuilder().setRequestRange(key("a").setRevision(revision))).build();
+    }
+
+    @Test
+    void keysHaveTheirLeasesOnlyIfTheyAreSortedByValue() {
+        grant(9);
+        done(PutRequest.newBuilder().setKey(utf8("k")).setValue(utf8("v")).setLease(9).build());
+        RangeRequest.Builder keys = all().setKeysOnly(true);
+
+        assertThat(range(keys).getKvs(0).getLease()).isZero();
+        var sorted = range(keys.setSortTarget(RangeRequest.SortTarget.VALUE)).getKvs(0);
+        assertThat(sorted.getLease()).isEqualTo(9);
+        assertThat(sorted.getValue()).isEmpty();
     }
 
     @Test
