@@ -5,7 +5,10 @@ import io.netty.channel.ChannelHandler;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the server adds to its network. Event loops call these methods, which must not block. */
+/**
+ * The server's additions to its network. The network uses them if its {@code Admission} also implements this interface, so the API need not
+ * name it. Event loops call these methods, which must not block.
+ */
 public interface PeerHooks {
     /** Adds nothing. */
     PeerHooks NONE = new PeerHooks() {};

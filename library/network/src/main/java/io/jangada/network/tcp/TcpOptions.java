@@ -9,17 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** The encryption, compression and admission of a {@link TcpNetwork}. Immutable; start from {@link #PLAIN}. */
 public final class TcpOptions {
     /** No encryption and no compression. */
-    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE, null,
-            PeerHooks.NONE);
+    public static final TcpOptions PLAIN = new TcpOptions(null, Compression.NONE, null);
 
     private final @Nullable TlsContexts tls;
     private final Compression compression;
     private final @Nullable Admission admission;
-    private final PeerHooks hooks;
 
     private TcpOptions(@Nullable TlsContexts tls, Compression compression,
-            @Nullable Admission admission, PeerHooks hooks) {
-        this.hooks = hooks;
+            @Nullable Admission admission) {
         this.admission = admission;
         this.tls = tls;
         this.compression = compression;
@@ -29,28 +26,23 @@ public final class TcpOptions {
      * These options with TLS on all connections, in both directions. Peers without TLS are refused.
      */
     public TcpOptions withTls(TlsContexts value) {
-        return new TcpOptions(value, compression, admission, hooks);
+        return new TcpOptions(value, compression, admission);
     }
 
     /**
      * These options with {@code value} on connections with peers that want the same compression.
      */
     public TcpOptions withCompression(Compression value) {
-        return new TcpOptions(tls, value, admission, hooks);
+        return new TcpOptions(tls, value, admission);
     }
 
     /** These options with {@code value} deciding which peers of the cluster may connect. */
     public TcpOptions withAdmission(Admission value) {
-        return new TcpOptions(tls, compression, value, hooks);
-    }
-
-    /** These options with the additions of Jangada's server. Not for applications: {@link PeerHooks} may change in any release. */
-    public TcpOptions withHooks(PeerHooks value) {
-        return new TcpOptions(tls, compression, admission, value);
+        return new TcpOptions(tls, compression, value);
     }
 
     PeerHooks hooks() {
-        return hooks;
+        return admission instanceof PeerHooks hooks ? hooks : PeerHooks.NONE;
     }
 
     Optional<Admission> admission() {

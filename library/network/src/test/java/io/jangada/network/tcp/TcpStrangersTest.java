@@ -10,6 +10,7 @@ import io.jangada.network.Samples;
 import io.jangada.network.Warnings;
 import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.tcp.Members.Member;
+import io.jangada.raft.model.Bytes;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
@@ -30,7 +31,24 @@ class TcpStrangersTest {
     private final Members members = new Members();
     private final Warnings warnings = new Warnings("io.jangada.network");
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private final TcpOptions hooked = TcpOptions.PLAIN.withHooks(new PeerHooks() {
+    private final TcpOptions hooked = TcpOptions.PLAIN.withAdmission(new RecordingHooks());
+
+    private final class RecordingHooks implements Admission, PeerHooks {
+        @Override
+        public Bytes credential() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public boolean mustBeChecked() {
+            return false;
+        }
+
+        @Override
+        public Verdict admit(long peer, Bytes credential) {
+            return new Admitted();
+        }
+
         @Override
         public Optional<ChannelHandler> http(Consumer<String> refused) {
             events.add("http");
@@ -51,7 +69,7 @@ class TcpStrangersTest {
         public void foundOtherCluster(long peer) {
             events.add("other cluster at " + peer);
         }
-    });
+    }
 
     @AfterEach
     void close() {

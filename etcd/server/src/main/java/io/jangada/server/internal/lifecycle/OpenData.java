@@ -123,8 +123,8 @@ final class OpenData {
     private Network network(DataDirectory data, TcpOptions peerOptions) throws IOException {
         return new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
-                peerOptions.withAdmission(new OriginKeeper(data, new SecureRandom()))
-                        .withHooks(new PeerPort(identity.memberId(), shared.member())),
+                peerOptions.withAdmission(new PeerPort(new OriginKeeper(data, new SecureRandom()),
+                        identity.memberId(), shared.member())),
                 TcpLimits.DEFAULTS, shared.threads().peerRuntime());
     }
 

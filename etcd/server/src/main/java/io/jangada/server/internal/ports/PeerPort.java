@@ -3,6 +3,8 @@ package io.jangada.server.internal.ports;
 
 import io.jangada.network.internal.LoggedReasons;
 import io.jangada.network.internal.PeerHooks;
+import io.jangada.network.tcp.Admission;
+import io.jangada.raft.model.Bytes;
 import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.member.LocalMember;
 import io.netty.channel.ChannelHandler;
@@ -11,16 +13,33 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Gives the peer port the answers and log messages that tools for etcd expect. Thread-safe. */
-public final class PeerPort implements PeerHooks {
+/** Adds to the admission of peers the answers and log messages that tools for etcd expect at the peer port. Thread-safe. */
+public final class PeerPort implements Admission, PeerHooks {
+    private final Admission admission;
     private final long self;
     private final Supplier<Optional<LocalMember>> member;
     private final LoggedReasons mismatches = new LoggedReasons(InstantSource.system());
 
     /** For the member with the ID {@code self}. {@code member} is empty while it starts. */
-    public PeerPort(long self, Supplier<Optional<LocalMember>> member) {
+    public PeerPort(Admission admission, long self, Supplier<Optional<LocalMember>> member) {
+        this.admission = admission;
         this.self = self;
         this.member = member;
+    }
+
+    @Override
+    public Bytes credential() {
+        return admission.credential();
+    }
+
+    @Override
+    public boolean mustBeChecked() {
+        return admission.mustBeChecked();
+    }
+
+    @Override
+    public Verdict admit(long peer, Bytes credential) {
+        return admission.admit(peer, credential);
     }
 
     @Override
