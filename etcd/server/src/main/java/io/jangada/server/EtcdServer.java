@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A running member: consensus, store and API in this process. Thread-safe. */
+/** A running member: consensus, store and API in this process. docs/embedding-server.md shows its use. Thread-safe. */
 public final class EtcdServer implements AutoCloseable {
     private final RunningServer running;
 
@@ -125,8 +125,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests, and closes its files. This takes
-     * at most 1.5 s, or 5 s if the disk is slow. Idempotent.
+     * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests, and closes its files. It waits only
+     * briefly for peers, but a slow disk can delay it without limit (docs/operating.md, "Stopping a member"). Idempotent.
      */
     @Override
     public void close() {
