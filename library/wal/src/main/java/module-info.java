@@ -1,5 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /** The durable log and snapshot files, on top of a small disk interface, which may be in memory. */
+@SuppressWarnings("module") // The server is compiled after this module.
 module io.jangada.wal {
     // Annotations for compilers and readers; they have no effect at run time.
     requires static org.jspecify;
@@ -7,4 +8,5 @@ module io.jangada.wal {
 
     exports io.jangada.wal;
     exports io.jangada.wal.disk;
+    exports io.jangada.wal.internal to io.jangada.server;
 }

@@ -5,18 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotFileTest {
     private static final Path PATH = Path.of("/member/record");
     private static final int SLOT_BYTES = 1024;
     private static final Bytes FIRST = Bytes.utf8("first");
     private static final Bytes SECOND = Bytes.utf8("second and longer");
+    /* A slot after each of these two writes, from the jars of ebb6afad and 33288d1e. */
+    private static final int RELEASED_SLOT_BYTES = 40;
+    private static final String RELEASED_FIRST = "98ec921400000001000000000000000100000005"
+            + "6669727374000000000000000000000000000000";
+    private static final String RELEASED_SECOND = "e43c465b00000001000000000000000200000011"
+            + "7365636f6e6420616e64206c6f6e676572000000";
 
     private static SlotFile open(MemoryDisk disk) throws IOException {
         return SlotFile.open(disk, PATH, 1, SLOT_BYTES);
@@ -122,6 +134,68 @@ class SlotFileTest {
             assertThatThrownBy(() -> file.write(Bytes.wrap(new byte[SLOT_BYTES - 19])))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("1005").hasMessageContaining("1004");
+        }
+    }
+
+    /** The new record is longer than a sector, so a crash can tear it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, SLOT_BYTES})
+    void aCrashLosesNothingAfterOneSlotWasDamaged(int damagedAt) throws IOException {
+        Bytes longer = Bytes.utf8("x".repeat(900));
+        for (Tear tear : List.of(Tear.KEEP_EVEN, Tear.KEEP_ODD)) {
+            for (int at = 1; at <= 4; at++) {
+                MemoryDisk disk = written();
+                disk.flipBit(PATH, damagedAt + 22, 1);
+                SlotFile file = open(disk);
+                disk.crashAt(disk.operations() + at);
+                assertThatThrownBy(() -> file.write(longer)).isInstanceOf(IOException.class);
+                disk.restart(tear);
+
+                assertThat(open(disk).content()).as("crash at %s", at).get().isIn(SECOND, longer);
+            }
+        }
+    }
+
+    @Test
+    void writesTheBytesThatTheReleasesRead() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (SlotFile file = SlotFile.open(disk, PATH, 1, RELEASED_SLOT_BYTES)) {
+            file.write(FIRST);
+            file.write(SECOND);
+        }
+
+        try (DiskFile file = disk.open(PATH)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) file.bytes());
+            file.read(bytes, 0);
+            assertThat(HexFormat.of().formatHex(bytes.array()))
+                    .isEqualTo(RELEASED_SECOND.repeat(2));
+        }
+    }
+
+    @Test
+    void readsAWriteOfTheReleasesThatEndedAtAnyByte() throws IOException {
+        String before = RELEASED_FIRST.repeat(2);
+        String after = RELEASED_SECOND.repeat(2);
+        for (int end = 0; end <= after.length(); end += 2) {
+            String torn = after.substring(0, end) + before.substring(end);
+
+            assertThat(contentOf(torn)).as(torn)
+                    .contains(torn.startsWith(RELEASED_SECOND) ? SECOND : FIRST);
+        }
+    }
+
+    @Test
+    void theSecondSlotCountsIfItIsNewer() throws IOException {
+        assertThat(contentOf(RELEASED_FIRST + RELEASED_SECOND)).contains(SECOND);
+    }
+
+    private static Optional<Bytes> contentOf(String hex) throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (DiskFile file = disk.create(PATH)) {
+            file.write(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), 0);
+        }
+        try (SlotFile file = SlotFile.open(disk, PATH, 1, RELEASED_SLOT_BYTES)) {
+            return file.content();
         }
     }
 }

@@ -44,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String IDENTITY = "identity";
 
     private final DirectoryLock lock;
-    private final TwinFile file;
+    private final TextCopies file;
     /** Written under the lock, read by any thread. */
     private volatile Identity identity;
     private boolean closed;
@@ -105,7 +105,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private DataDirectory(DirectoryLock lock, TwinFile file, Identity identity) {
+    private DataDirectory(DirectoryLock lock, TextCopies file, Identity identity) {
         this.lock = lock;
         this.file = file;
         this.identity = identity;
@@ -135,7 +135,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Opens {@code dataDir}. If it is new, it gets the identity from {@code beginning}. */
     public static DataDirectory open(Path dataDir, Beginning beginning) throws StartException {
         Path directory = dataDir.resolve("member");
-        TwinFile file = new TwinFile(directory, IDENTITY);
+        TextCopies file = new TextCopies(directory, IDENTITY);
         Disk disk = new FileDisk();
         try {
             refuseForeignData(dataDir);
@@ -200,22 +200,22 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Whether {@code dataDir} has a member, which continues when the program starts. */
     public static boolean hasMember(Path dataDir) throws IOException {
-        return new TwinFile(dataDir.resolve("member"), IDENTITY).exists();
+        return new TextCopies(dataDir.resolve("member"), IDENTITY).exists();
     }
 
     /** The identity of the member in {@code dataDir}. Changes nothing. */
     public static Identity read(Path dataDir) throws IOException, StartException {
-        TwinFile file = new TwinFile(dataDir.resolve("member"), IDENTITY);
+        TextCopies file = new TextCopies(dataDir.resolve("member"), IDENTITY);
         return decode(lines(file), file.path());
     }
 
-    private static String lines(TwinFile file) throws IOException, StartException {
-        return file.read().orElseThrow(() -> new StartException(file.path()
+    private static String lines(TextCopies file) throws IOException, StartException {
+        return file.load().orElseThrow(() -> new StartException(file.path()
                 + " is damaged, and so is its copy: restore the member from a backup, or"
                 + " remove it from the cluster and add it again"));
     }
 
-    private static Identity identity(TwinFile file, Beginning beginning)
+    private static Identity identity(TextCopies file, Beginning beginning)
             throws IOException, StartException {
         if (file.exists()) {
             String lines = lines(file);
@@ -227,7 +227,7 @@ public final class DataDirectory implements AutoCloseable {
             return known;
         }
         Identity identity = beginning.identity();
-        file.write(encode(identity));
+        file.store(encode(identity));
         return identity;
     }
 
@@ -237,7 +237,7 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean hasNoMember(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             return files.allMatch(
-                    file -> file.endsWith(LOCK) || file.endsWith(IDENTITY + TwinFile.PART));
+                    file -> file.endsWith(LOCK) || file.endsWith(IDENTITY + TextCopies.PART));
         }
     }
 
@@ -307,7 +307,7 @@ public final class DataDirectory implements AutoCloseable {
         if (closed) {
             throw new IOException("the member has stopped");
         }
-        file.write(encode(next));
+        file.store(encode(next));
         identity = next;
     }
 

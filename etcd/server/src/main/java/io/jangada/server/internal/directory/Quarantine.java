@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 
 /**
  * Sets data aside that this member cannot go on with. The member then recovers like any other that lost data (docs/recovery.md). The file
- * {@code member/rebuild} records the step: after a crash at any point, the next start repeats it. Thread-safe.
+ * {@code member/rebuild} records the step: after a crash at any point, the next start repeats it. Thread-safe: one lock for writes.
  *
  * <pre>
  * step       recorded when                        a start sets aside  next step
@@ -46,7 +46,7 @@ public final class Quarantine {
     }
 
     private final Path directory;
-    private final TwinFile file;
+    private final TextCopies file;
     /* Written at each step, the step last; read by any thread. */
     private volatile Map<Long, List<String>> peerUrls = Map.of();
     private volatile Step step = Step.NONE;
@@ -66,7 +66,7 @@ public final class Quarantine {
 
     private Quarantine(Path directory) {
         this.directory = directory;
-        file = new TwinFile(directory, FILE);
+        file = new TextCopies(directory, FILE);
     }
 
     /** The recorded step in {@code directory}, which is not carried out. Changes nothing. */
@@ -80,14 +80,14 @@ public final class Quarantine {
 
     /** Whether the data in {@code directory} must be rebuilt, or is being rebuilt. Changes nothing. */
     public static boolean isWanted(Path directory) throws IOException {
-        return new TwinFile(directory, FILE).exists();
+        return new TextCopies(directory, FILE).exists();
     }
 
     /** Whether the state in {@code directory} is damaged, or may differ from the others'. Changes nothing. */
     public static boolean distrusts(Path directory) throws IOException {
-        TwinFile file = new TwinFile(directory, FILE);
+        TextCopies file = new TextCopies(directory, FILE);
         return file.exists()
-                && file.read().filter(text -> text.startsWith(Step.REBUILDS.line + "\n")).isEmpty();
+                && file.load().filter(text -> text.startsWith(Step.REBUILDS.line + "\n")).isEmpty();
     }
 
     /** The recorded step. */
@@ -101,17 +101,17 @@ public final class Quarantine {
     }
 
     /** Records {@code next}, and the peer URLs of the members to ask. */
-    public void record(Step next, Map<Long, List<String>> urls) throws IOException {
+    public synchronized void record(Step next, Map<Long, List<String>> urls) throws IOException {
         StringBuilder text = new StringBuilder(next.line).append('\n');
         new TreeMap<>(urls).forEach((id, own) -> text.append(Long.toHexString(id)).append(' ')
                 .append(String.join(",", own)).append('\n'));
-        file.write(text.toString());
+        file.store(text.toString());
         peerUrls = Map.copyOf(urls);
         step = next;
     }
 
     /** The data that was set aside is replaced. */
-    public void end() throws IOException {
+    public synchronized void end() throws IOException {
         step = Step.NONE;
         peerUrls = Map.of();
         file.delete();
@@ -148,7 +148,7 @@ public final class Quarantine {
 
     /** Reads the step and the URLs, and returns the text of the file. */
     private String read() throws IOException {
-        String text = file.read().orElseThrow(
+        String text = file.load().orElseThrow(
                 () -> new IOException(file.path() + " is damaged, and so is its copy"));
         List<String> lines = text.lines().toList();
         step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()

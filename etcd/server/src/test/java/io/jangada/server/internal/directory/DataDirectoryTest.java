@@ -70,7 +70,7 @@ class DataDirectoryTest {
         String text = Files.readString(file);
         String body = text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1)
                 .replace("jangada-member 1", "jangada-member 3");
-        String later = body + TwinFile.checksum(body) + "\n";
+        String later = body + TextCopies.checksum(body) + "\n";
         Files.writeString(file, later);
 
         assertThatThrownBy(() -> DataDirectory.open(directory, () -> IDENTITY))

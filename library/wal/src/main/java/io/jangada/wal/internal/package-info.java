@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Parts of this module that Jangada's server uses too. This is no API, and may change in any release. */
+@NullMarked
+package io.jangada.wal.internal;
+
+import org.jspecify.annotations.NullMarked;
