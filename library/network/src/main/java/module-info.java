@@ -3,6 +3,7 @@
  * The connections between members: an interface, an implementation in memory, and one over TCP with
  * or without TLS.
  */
+@SuppressWarnings("module") // The server is built after this module.
 module io.jangada.network {
     // Annotations for compilers and readers; they have no effect at run time.
     requires static org.jspecify;
@@ -25,8 +26,8 @@ module io.jangada.network {
     exports io.jangada.network.tcp;
     exports io.jangada.network.tls;
 
-    // No API. The server needs them, and has no module name to which they could be limited.
-    exports io.jangada.network.files.internal;
-    exports io.jangada.network.internal;
-    exports io.jangada.network.pem.internal;
+    // Not API. ClassPathExports serves a server on the class path.
+    exports io.jangada.network.files.internal to jangada.server;
+    exports io.jangada.network.internal to jangada.server;
+    exports io.jangada.network.pem.internal to jangada.server;
 }

@@ -14,8 +14,8 @@ module io.jangada.raftnode {
 
     exports io.jangada.raftnode;
 
-    // No API. The server needs them, and has no module name to which they could be limited.
-    exports io.jangada.raftnode.internal;
-    exports io.jangada.raftnode.trace.internal;
-    exports io.jangada.raftnode.wire.internal to io.jangada.server;
+    // Not API. ClassPathExports serves a server on the class path.
+    exports io.jangada.raftnode.internal to jangada.server;
+    exports io.jangada.raftnode.trace.internal to jangada.server;
+    exports io.jangada.raftnode.wire.internal to jangada.server;
 }

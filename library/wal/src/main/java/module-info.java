@@ -8,5 +8,7 @@ module io.jangada.wal {
 
     exports io.jangada.wal;
     exports io.jangada.wal.disk;
-    exports io.jangada.wal.internal to io.jangada.server;
+
+    // Not API. ClassPathExports serves a server on the class path.
+    exports io.jangada.wal.internal to jangada.server;
 }

@@ -18,6 +18,9 @@ final class ModulePath {
     static final Set<String> MODULES = Set.of("io.jangada.raft", "io.jangada.wal",
             "io.jangada.network", "io.jangada.raftnode", "io.jangada.mvcc", "io.jangada.checker");
 
+    /** Reading all jars takes seconds, and the finder remembers them. */
+    private static final ModuleFinder FINDER = finder();
+
     private ModulePath() {}
 
     /** The modules with these names and all that they require, beside the JDK's. */
@@ -25,7 +28,7 @@ final class ModulePath {
         Set<String> names = new HashSet<>(roots);
         names.add("org.jspecify"); // Required by all of ours, but not at run time.
         return ModuleLayer.boot().configuration()
-                .resolve(finder(), ModuleFinder.of(), names);
+                .resolve(FINDER, ModuleFinder.of(), names);
     }
 
     /** Where the modules of a configuration are, as an argument of java and javac. */

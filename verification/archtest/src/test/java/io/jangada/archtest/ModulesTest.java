@@ -3,18 +3,23 @@ package io.jangada.archtest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.RaftHost;
+import io.jangada.testkit.EtcdCluster;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.module.ModuleDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +37,8 @@ class ModulesTest {
                 .reference().descriptor();
         assertThat(descriptor.isAutomatic()).isFalse();
         assertThat(descriptor.isOpen()).isFalse();
+        assertThat(descriptor.exports()).as("internal packages that every program can use")
+                .noneMatch(export -> Jars.isInternal(export.source()) && !export.isQualified());
     }
 
     /** Whoever requires the module can name every type in the signatures of what it exports. */
@@ -46,7 +53,34 @@ class ModulesTest {
         assertThat(signatures.hidden()).isEmpty();
     }
 
+    /** Maven splits the jars in this way for the tests of a modular project. */
+    @Tag("thorough")
+    @Test
+    void theTestKitOnTheClassPathRunsWithTheLibraryOnTheModulePath(@TempDir Path directory)
+            throws Exception {
+        assertThat(java(directory, "--module-path",
+                ModulePath.argument(ModulePath.resolve(Set.of("io.jangada.raftnode",
+                        "io.netty.transport.classes.epoll"))),
+                "--add-modules", "ALL-MODULE-PATH", "-cp", System.getProperty("java.class.path"),
+                ClusterProgram.class.getName()))
+                .contains("2 members on module io.jangada.raftnode")
+                .doesNotContain("IllegalAccess");
+    }
+
+    /** A test of such a project. */
+    static final class ClusterProgram {
+        private ClusterProgram() {}
+
+        public static void main(String[] arguments) throws Exception {
+            try (EtcdCluster cluster = EtcdCluster.of(2)) {
+                System.out.println(
+                        cluster.members().size() + " members on " + RaftHost.class.getModule());
+            }
+        }
+    }
+
     /** An embedder's program that requires raftnode alone: compiled, run in a JVM of its own, with TLS. */
+    @Tag("thorough")
     @Test
     @Timeout(value = 120, unit = TimeUnit.SECONDS)
     void anEmbeddersModuleCompilesAndRuns(@TempDir Path directory) throws Exception {
@@ -54,22 +88,27 @@ class ModulesTest {
         Path classes = directory.resolve("classes");
         assertThat(compile(path, classes)).isEmpty();
 
-        Path output = directory.resolve("output");
-        Process java = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "--module-path",
-                path + System.getProperty("path.separator") + classes, "--module", "app/app.Main",
-                directory.toString()).redirectErrorStream(true).redirectOutput(output.toFile())
-                .start();
-        int status = java.waitFor();
-        String printed = Files.readString(output);
-        assertThat(printed)
+        assertThat(java(directory, "--module-path", path + File.pathSeparator + classes,
+                "--module", "app/app.Main", directory.toString()))
                 .contains("module app module io.jangada.raftnode Applied").contains("result=42")
                 .doesNotContain("Exception");
-        assertThat(status).as(printed).isZero();
     }
 
-    /** What the compiler has to say about the program; empty if it is compiled. */
+    /** Runs a JVM, which must succeed. Returns its output. */
+    private static String java(Path directory, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(arguments));
+        Path output = directory.resolve("output");
+        int status = new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(output.toFile()).start().waitFor();
+        String printed = Files.readString(output);
+        assertThat(status).as(printed).isZero();
+        return printed;
+    }
+
+    /** The compiler's errors; empty if the program compiles. */
     private static String compile(String modulePath, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null,

@@ -3,8 +3,6 @@ package io.jangada.server.leader;
 
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.wire.internal.FieldReader;
-import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.OptionalLong;
@@ -33,11 +31,11 @@ public sealed interface LeaderAnswer {
 
     /** The encoded answer: one byte for its type, then the content. */
     default Bytes encode() {
-        return LeaderAnswers.write(this, new FieldWriter()).toBytes();
+        return LeaderAnswers.encode(this);
     }
 
     /** Decodes an answer. If this version does not know its type, the outcome is unknown. */
     static LeaderAnswer decode(Bytes bytes) {
-        return LeaderAnswers.read(new FieldReader(bytes));
+        return LeaderAnswers.decode(bytes);
     }
 }

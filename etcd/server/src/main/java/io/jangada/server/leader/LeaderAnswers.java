@@ -7,6 +7,7 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.modules.LibraryExports;
 import io.jangada.server.leader.LeaderAnswer.Again;
 import io.jangada.server.leader.LeaderAnswer.Changed;
 import io.jangada.server.leader.LeaderAnswer.Failed;
@@ -23,6 +24,10 @@ import java.util.OptionalLong;
 
 /** Encodes a {@link LeaderAnswer}: one byte for the outcome, and then its value. The type is released, so there will be no further outcomes. */
 final class LeaderAnswers {
+    static {
+        LibraryExports.request();
+    }
+
     private static final int AGAIN = 1;
     private static final int NO_LEASE = 2;
     private static final int TIME = 3;
@@ -31,7 +36,11 @@ final class LeaderAnswers {
 
     private LeaderAnswers() {}
 
-    static FieldWriter write(LeaderAnswer answer, FieldWriter out) {
+    static Bytes encode(LeaderAnswer answer) {
+        return write(answer, new FieldWriter()).toBytes();
+    }
+
+    private static FieldWriter write(LeaderAnswer answer, FieldWriter out) {
         return switch (answer) {
             case Again ignored -> out.int8(AGAIN);
             case Time(OptionalLong amount) when amount.isEmpty() -> out.int8(NO_LEASE);
@@ -42,7 +51,8 @@ final class LeaderAnswers {
     }
 
     /** An unreadable answer counts as a timeout: the leader may have acted. */
-    static LeaderAnswer read(FieldReader in) {
+    static LeaderAnswer decode(Bytes bytes) {
+        FieldReader in = new FieldReader(bytes);
         try {
             return switch (in.int8()) {
                 case AGAIN -> new Again();
