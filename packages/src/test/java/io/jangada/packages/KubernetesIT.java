@@ -161,7 +161,7 @@ class KubernetesIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "a campaign: see CONTRIBUTING.md")
+    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "needs -Djangada.sequences=N")
     void changesThatFailCanBeUndone(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
             throws Exception {
         var namespace = Namespace.create(plane, "undone", folder);
@@ -212,7 +212,7 @@ class KubernetesIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "a campaign: see CONTRIBUTING.md")
+    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "needs -Djangada.sequences=N")
     void theManifestsAreInstalledAndUpgradedWithoutHelm(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         var namespace = new Namespace(plane, "default", folder);
@@ -231,7 +231,7 @@ class KubernetesIT {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "a campaign: see CONTRIBUTING.md")
+    @EnabledIfSystemProperty(named = "jangada.sequences", matches = ".+", disabledReason = "needs -Djangada.sequences=N")
     void randomOperationsKeepAMajorityAndAllWrites(long seed,
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         var namespace = Namespace.create(plane, "seed-" + seed, folder);

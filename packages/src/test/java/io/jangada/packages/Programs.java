@@ -43,7 +43,7 @@ final class Programs {
     /** A command that runs {@code script} as root in a copy of this machine's files. {@code folder} is any empty one. */
     static List<String> inACopy(Path folder, String script, List<String> arguments)
             throws IOException, InterruptedException {
-        assumeTrue(run("id", "-u").strip().equals("0"), "only root can mount and install");
+        assumeTrue(run("id", "-u").strip().equals("0"), "needs root, to mount and install");
         List<String> command = new ArrayList<>(
                 List.of("unshare", "--mount", "bash", "-ec", COPY_OF_THE_MACHINE,
                         "copy", folder.toString(), Built.PACKAGES.toString(), "bash", "-ec", script,

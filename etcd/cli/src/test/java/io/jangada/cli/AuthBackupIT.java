@@ -40,7 +40,7 @@ class AuthBackupIT {
     @BeforeAll
     static void requireEtcd() {
         assumeTrue(EtcdProcess.isInstalled(),
-                "etcd is not installed (packages etcd-server and etcd-client)");
+                "needs etcd (Debian: etcd-server and etcd-client)");
     }
 
     @Test

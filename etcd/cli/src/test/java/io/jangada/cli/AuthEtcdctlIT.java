@@ -43,7 +43,7 @@ class AuthEtcdctlIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        assumeTrue(Program.hasEtcdctl(), "etcdctl is not installed (package etcd-client)");
+        assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
         cluster = new Cluster(3, folder, Cluster.STEADY, "--bcrypt-cost", "4").start();
     }
 

@@ -26,7 +26,7 @@ class BackupIT {
     @BeforeAll
     static void requireEtcd() {
         assumeTrue(EtcdProcess.isInstalled(),
-                "etcd is not installed (packages etcd-server and etcd-client)");
+                "needs etcd (Debian: etcd-server and etcd-client)");
     }
 
     @Tag("thorough")

@@ -49,7 +49,7 @@ class DatabaseFaultsIT {
     void restoreEndsWithTheWholeStateOrWithNoFiles() throws IOException {
         assumeTrue(Program.isInstalled("strace")
                 && Program.run(Map.of(), List.of("strace", "true")).exitCode() == 0,
-                "strace is not installed, or may not trace");
+                "needs strace, and the right to trace");
         try (FileSystem zip = FileSystems.newFileSystem(OF_ETCD)) {
             Files.copy(zip.getPath("member/snap/db"), folder.resolve("snapshot"));
         }

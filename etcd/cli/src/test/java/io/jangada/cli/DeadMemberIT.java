@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DeadMemberIT {
     @Test
     void deadMemberIsReplacedByAddingTheNewOneFirst(@TempDir Path folder) throws Exception {
-        assumeTrue(Program.hasEtcdctl(), "etcdctl is not installed (package etcd-client)");
+        assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
         try (Cluster cluster = new Cluster(4, folder, Cluster.STEADY).start()) {
             cluster.awaitReady();
             MemberProcess dead = cluster.members().getLast();

@@ -35,7 +35,7 @@ class DeniedFilesIT {
     void enter(@TempDir Path empty) throws IOException {
         folder = empty.toRealPath();
         assumeTrue(shell("test $(id -u) = 0 && command -v setpriv").exitCode() == 0,
-                "only root can give files away");
+                "needs root and setpriv");
     }
 
     @ParameterizedTest

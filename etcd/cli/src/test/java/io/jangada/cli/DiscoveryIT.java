@@ -22,7 +22,7 @@ class DiscoveryIT {
     @BeforeAll
     static void requireEtcd() {
         assumeTrue(EtcdProcess.isInstalled(),
-                "etcd is not installed (packages etcd-server and etcd-client)");
+                "needs etcd (Debian: etcd-server and etcd-client)");
     }
 
     @Test

@@ -28,7 +28,7 @@ class EtcdctlIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        assumeTrue(Program.hasEtcdctl(), "etcdctl is not installed (package etcd-client)");
+        assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
         cluster = new Cluster(3, folder, Cluster.STEADY).start();
     }
 

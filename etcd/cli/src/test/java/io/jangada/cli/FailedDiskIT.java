@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * (getrlimit(2), RLIMIT_FSIZE).
  */
 @Tag("thorough")
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 class FailedDiskIT {
     private static final int LIMIT_BYTES = 1 << 20;
 
@@ -29,7 +29,7 @@ class FailedDiskIT {
         try (Cluster cluster = new Cluster(1, folder).start()) {
             MemberProcess member = cluster.awaitLeader();
             assertThat(isPut(member, "long", ByteString.copyFrom(new byte[LIMIT_BYTES]))).isTrue();
-            assumeTrue(limit(member, LIMIT_BYTES + ":"), "there is no program prlimit");
+            assumeTrue(limit(member, LIMIT_BYTES + ":"), "needs prlimit (Debian: util-linux)");
             assertThat(isPut(member, "refused", ByteString.EMPTY)).isFalse();
             Cluster.await("another start", 60,
                     () -> member.logged().contains("the member starts again"));

@@ -27,7 +27,7 @@ class MembershipIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        assumeTrue(Program.hasEtcdctl(), "etcdctl is not installed (package etcd-client)");
+        assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
         cluster = new Cluster(3, folder).start();
     }
 

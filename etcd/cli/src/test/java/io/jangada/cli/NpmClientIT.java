@@ -22,7 +22,7 @@ class NpmClientIT {
     @Test
     void allFunctionsOfTheClientWork(@TempDir Path folder) throws Exception {
         assumeTrue(Program.isInstalled("node") && Program.isInstalled("npm"),
-                "Node.js and npm are not installed");
+                "needs Node.js and npm");
         Program.Result installed = Program.run(Map.of(), List.of("npm", "install", "--prefix",
                 folder.toString(), "--no-audit", "--no-fund", "--fetch-retries=0", PACKAGE));
         assumeTrue(installed.exitCode() == 0, () -> PACKAGE + " does not install: " + installed);

@@ -85,7 +85,7 @@ class OperatingPageIT {
 
     @BeforeEach
     void makeMachines() throws IOException {
-        assumeTrue(Program.isInstalled("curl"), "curl is not installed");
+        assumeTrue(Program.isInstalled("curl"), "needs curl");
         List<DemoMember.Address> addresses = Cluster.freeAddresses(9);
         for (int number = 1; number <= addresses.size(); number++) {
             machines.add(new Machine(number, folder, addresses));
@@ -403,7 +403,7 @@ class OperatingPageIT {
     @Runs(BY_SNAPSHOT)
     void snapshotsGoFromEtcdToJangadaAndBack(TestInfo test) throws Exception {
         assumeTrue(EtcdProcess.isInstalled(),
-                "etcd is not installed (packages etcd-server and etcd-client)");
+                "needs etcd (Debian: etcd-server and etcd-client)");
         for (int number = 1; number <= 4; number++) {
             machine(number).with("FILE", folder.resolve("snapshot")).with("FLAGS",
                     "--name m1 --data-dir /var/lib/jangada --initial-cluster m" + number

@@ -24,7 +24,7 @@ class ReleaseCacheTest {
 
     @BeforeEach
     void createRepository() {
-        assumeTrue(Program.isInstalled("git"), "git is not installed");
+        assumeTrue(Program.isInstalled("git"), "needs git");
         git(folder, "init", "clone");
     }
 

@@ -23,6 +23,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
     /** Marks a scenario that runs only with {@code -Djangada.rows=all}: it waits for a long time limit, or needs several processes. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
-    @EnabledIfSystemProperty(named = "jangada.rows", matches = "all")
+    @EnabledIfSystemProperty(named = "jangada.rows", matches = "all", disabledReason = "needs -Djangada.rows=all")
     @interface Slow {}
 }

@@ -34,7 +34,7 @@ class RowsOfDisksIT {
     @Row.Slow
     @Row("member stops: the disk has failed")
     void failedDisk(Scene scene) throws Exception {
-        assumeTrue(Program.isInstalled("prlimit"), "there is no program prlimit");
+        assumeTrue(Program.isInstalled("prlimit"), "needs prlimit (Debian: util-linux)");
         MemberProcess member = scene.processes(1).start().awaitLeader();
         String endpoints = "--endpoints=" + member.clientEndpoint();
         assertThat(Scene.run(endpoints, "--command-timeout=60s", "put", "key", MEGABYTE).exitCode())
@@ -52,7 +52,7 @@ class RowsOfDisksIT {
     void slowDisk(Scene scene) throws Exception {
         assumeTrue(Program.isInstalled("strace")
                 && Program.run(Map.of(), List.of("strace", "true")).exitCode() == 0,
-                "strace is not installed, or may not trace");
+                "needs strace, and the right to trace");
         Cluster cluster = scene.processes(1);
         MemberProcess member = cluster.members().getFirst();
         // Of the member's forces, only those of the log and the database are fdatasync.
@@ -156,7 +156,7 @@ class RowsOfDisksIT {
     @Row.Slow
     @Row("an earlier release dropped writes")
     void upgradeOnAFullDisk(Scene scene) throws Exception {
-        assumeTrue(Program.isInstalled("strace"), "strace is not installed");
+        assumeTrue(Program.isInstalled("strace"), "needs strace");
         List<Release> releases = Release.earlier();
         Cluster cluster = scene.processes(1);
         MemberProcess member = cluster.members().getFirst();

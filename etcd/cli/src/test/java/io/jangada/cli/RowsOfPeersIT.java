@@ -74,7 +74,7 @@ class RowsOfPeersIT {
 
     @Row("runs etcd, which cannot be in one cluster with Jangada")
     void oneMemberRunsEtcd(Scene scene) throws Exception {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed (package etcd-server)");
+        assumeTrue(EtcdProcess.isInstalled(), "needs etcd (Debian: etcd-server)");
         List<Host> hosts = scene.hosts(3);
         Host.serve(hosts.subList(0, 2));
         List<String> command = new ArrayList<>(List.of("etcd"));

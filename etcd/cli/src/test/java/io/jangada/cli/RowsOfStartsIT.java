@@ -39,7 +39,7 @@ class RowsOfStartsIT {
                         command.stream()).toList());
         assumeTrue(Program.isInstalled("unshare")
                 && withoutJava.apply(List.of("test", "-x", Program.path())).exitCode() == 0,
-                "the JDK cannot be hidden here");
+                "needs unshare and the right to mount, to hide the JDK");
 
         scene.shows(withoutJava.apply(List.of(Program.path(), "server", "--help")).output());
         scene.assertSays(

@@ -134,7 +134,7 @@ final class Scene {
         command.addAll(List.of(arguments));
         command.add(directory.toString());
         assumeTrue(Program.isInstalled("mount") && Program.run(Map.of(), command).exitCode() == 0,
-                "a file system may not be mounted here");
+                "needs the right to mount a file system");
         opened.addLast(() -> Program.run(Map.of(), List.of("umount", "-l", directory.toString())));
     }
 

@@ -41,7 +41,7 @@ class SystemdNoticeTest {
     }
 
     private static String heard(String at, String variable) throws Exception {
-        assumeTrue(Epoll.isAvailable(), "there is no epoll on this machine");
+        assumeTrue(Epoll.isAvailable(), "needs Linux with epoll");
         var heard = new CompletableFuture<String>();
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         try {

@@ -46,7 +46,7 @@ class TlsIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        assumeTrue(Program.hasEtcdctl(), "etcdctl is not installed (package etcd-client)");
+        assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
         authority = new TestAuthority(folder, "authority");
         files = authority.mutual("member", "127.0.0.1");
         root = authority.mutual("root");

@@ -40,7 +40,7 @@ class ReleasedDataTest {
     void everyMemberHasAllKeysAtTheFirstAndTheSecondStart(String release, @TempDir Path folder)
             throws Exception {
         Path archive = RELEASED.resolve(release).resolve("data.tar.xz");
-        assumeTrue(Files.exists(archive), "no " + archive + "; -Dcompat.dir names another folder");
+        assumeTrue(Files.exists(archive), "needs " + archive + ", or -Dcompat.dir=FOLDER");
         assertThat(new ProcessBuilder("tar", "-xJf", archive.toString(), "-C", folder.toString())
                 .start().waitFor()).as("exit code of tar").isZero();
         RangeResponse.Builder expected = RangeResponse.newBuilder();

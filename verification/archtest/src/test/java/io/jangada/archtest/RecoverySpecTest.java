@@ -41,7 +41,7 @@ class RecoverySpecTest {
 
     @ParameterizedTest
     @Tag("thorough")
-    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
         "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
     void largerModelsAreSafe(String bounds) throws Exception {
@@ -51,7 +51,7 @@ class RecoverySpecTest {
     /** Each of these models is a part of one that holds with all guards. */
     @ParameterizedTest
     @Tag("thorough")
-    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @CsvSource(delimiter = ';', textBlock = """
             ask;      ChangesMax = 0;                                               OneLeaderATerm
             record;   FaultsMax = 2, ChangesMax = 0;                                OneLeaderATerm
@@ -78,7 +78,7 @@ class RecoverySpecTest {
     /** One of two voters becomes a learner while it has the longer log (etcd-io/etcd#12359). */
     @Test
     @Tag("thorough")
-    @EnabledIfSystemProperty(named = "jangada.models", matches = "all")
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     void withoutTellingWhatIsCommittedNobodyLeads() throws Exception {
         String model = with(model("Liveness.cfg"), "Members = {a,b}, Commands = TRUE");
         assertThat(check(model)).contains(HOLDS);

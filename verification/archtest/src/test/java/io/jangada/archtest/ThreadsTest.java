@@ -51,7 +51,7 @@ class ThreadsTest {
             .compile("org.rocksdb.RocksDB.(open|openReadOnly|flush|compactRange)\\(.*");
 
     @Test
-    void whoeverMakesThreadsIsInTheTable() throws IOException {
+    void eachClassThatMakesThreadsIsInTheTable() throws IOException {
         assertThat(callers(MAKES_THREADS)).isEqualTo(named("| Netty's", "| `"));
         assertThat(callers(MAKES_VIRTUAL_THREADS))
                 .isEqualTo(named("| `gateway-answer`, virtual |"));

@@ -209,7 +209,7 @@ class FlowViewTest {
                 "inject=fdatasync,fsync:delay_enter=" + SLOW_FORCE.toNanos() / 1000).start();
         try {
             String said = String.valueOf(strace.errorReader(StandardCharsets.UTF_8).readLine());
-            assumeTrue(said.endsWith("attached"), said);
+            assumeTrue(said.endsWith("attached"), "needs the right to attach strace: " + said);
             page.getByLabel("Steady puts").check();
 
             Pages.button(page, slow).click();

@@ -136,7 +136,7 @@ final class RocksFaultyDiskTest {
 
     private LoopDisk disk(long memoryBytes) throws Exception {
         Optional<LoopDisk> disk = LoopDisk.in(folder, memoryBytes);
-        assumeTrue(disk.isPresent(), "a file system may not be mounted here");
+        assumeTrue(disk.isPresent(), "needs the right to mount a file system");
         return disk.orElseThrow();
     }
 

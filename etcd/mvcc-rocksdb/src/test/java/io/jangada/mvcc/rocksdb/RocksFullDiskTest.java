@@ -38,7 +38,7 @@ final class RocksFullDiskTest {
     void mount() throws Exception {
         isMounted = LoopDisk.run("mount", "-t", "tmpfs", "-o", "size=12m", "jangada-test",
                 folder.toString());
-        assumeTrue(isMounted, "a file system may not be mounted here");
+        assumeTrue(isMounted, "needs the right to mount a file system");
     }
 
     @AfterEach

@@ -55,7 +55,7 @@ final class RocksLimitsTest {
     /** A filter of 600 KB is more than the cache keeps in one piece. */
     @Tag("thorough")
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
     void aLookupDoesNotReadTheWholeFilterOfALargeFile() throws IOException {
         int lookupCount = 1_000;
         try (RocksBackend backend = RocksBackend.open(folder.resolve("db"),
@@ -74,7 +74,7 @@ final class RocksLimitsTest {
     /** One client's full scan must not slow down all other reads. */
     @Tag("thorough")
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
     void aScanDoesNotDriveFiltersOutOfTheCache() throws IOException {
         try (RocksBackend backend = RocksBackend.open(folder.resolve("db"),
                 new RocksLimits(4 << 20, 256 << 20, 16, 1, 1 << 30))) {

@@ -40,7 +40,7 @@ class FileDiskTest {
 
     /* Other processes see what /proc/locks says of this one. */
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
     void aRefusedLockLeavesTheFirstOneToOtherProcessesToo() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
         try (DirectoryLock lock = disk.lock(directory)) {

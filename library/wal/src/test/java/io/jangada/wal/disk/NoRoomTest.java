@@ -40,7 +40,7 @@ class NoRoomTest {
 
     /* In whatever language this runs. */
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
     void theSystemsTextIsThatOfTheJdk() throws IOException {
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
             IOException failure = catchThrowableOfType(IOException.class,

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Djangada.seed} the seed of the first. A seed decides the requests, but not their order or the moment of the kill.
  */
 @Tag("thorough")
-@EnabledIfSystemProperty(named = "jangada.etcd", matches = ".+")
+@EnabledIfSystemProperty(named = "jangada.etcd", matches = ".+", disabledReason = "needs -Djangada.etcd=PROGRAM, an etcd 3.7")
 class KilledEtcdTest {
     private static final String ETCD = System.getProperty("jangada.etcd", "");
     private static final int CLIENTS = 3;

@@ -88,7 +88,7 @@ final class DirectoryMoveTest {
                         "redirect_dir=off,lowerdir="
                                 + lower + ",upperdir=" + upper + ",workdir=" + work,
                         merged.toString()),
-                "a file system may not be mounted here");
+                "needs the right to mount a file system");
         try {
             DirectoryMove.replace(merged.resolve("db"), merged.resolve("db.corrupt"));
             assertThat(merged.resolve("db.corrupt").resolve("deeper").resolve("file"))

@@ -121,7 +121,7 @@ class ImportFilesTest {
     void memberThatIsAMountPointIsRefused() throws Exception {
         String member = Files.createDirectories(folder.resolve("data/member")).toString();
         assumeTrue(Programs.run("mount", "-t", "tmpfs", "jangada-test", member),
-                "a file system may not be mounted here");
+                "needs the right to mount a file system");
         try {
             EtcdFiles.TOGETHER.extract(folder);
             assertRefused(EtcdFiles.TOGETHER, "is a mount point");
