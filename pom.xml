@@ -71,7 +71,7 @@
     <test.limit>10 m</test.limit>
     <!-- For Surefire and Failsafe. The profile thorough runs the tests that are left out here. -->
     <excludedGroups>thorough</excludedGroups>
-    <!-- Each JVM takes seconds to warm up, and modules build side by side. Only the large modules at the end start more. -->
+    <!-- Each JVM takes seconds to warm up, and modules build side by side. Only the large modules, for which all others wait, start more. -->
     <forkCount>1</forkCount>
     <!-- What tests log is in target/surefire-reports and target/failsafe-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -575,6 +575,9 @@
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
             <arg>-J${jvm.shortLived}</arg>
+            <!-- Each module's compiler would verify the thousands of classes of Error Prone again. -->
+            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+            <arg>-J-XX:-BytecodeVerificationRemote</arg>
             <arg>-J-Xms600m</arg>
             <arg>-J-Xmn400m</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

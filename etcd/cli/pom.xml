@@ -15,6 +15,8 @@
     <release.skip>true</release.skip>
     <!-- The short tests mostly wait for the processes that they start. -->
     <it.forkCount>1.5C</it.forkCount>
+    <!-- Recording takes longer than the few short tests would gain. -->
+    <train.skip>true</train.skip>
     <!-- Only archives and packages need the licences. -->
     <assembly.skipAssembly>false</assembly.skipAssembly>
   </properties>
@@ -239,7 +241,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${train.skip}</skip>
               <executable>${project.build.directory}/dist/bin/jangada</executable>
               <arguments>
                 <argument>train</argument>
@@ -284,6 +286,7 @@
       <id>thorough</id>
       <properties>
         <it.forkCount>1C</it.forkCount>
+        <train.skip>${skipTests}</train.skip>
       </properties>
     </profile>
     <!-- A build without tests has no test-jar. -->

@@ -11,6 +11,9 @@
   <artifactId>jangada-raftnode</artifactId>
   <name>Jangada raftnode</name>
   <description>RaftNode and RaftHost: what an embedder takes</description>
+  <properties>
+    <forkCount>1C</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups from Jangada to etcd, from etcd to Jangada, and from Jangada to Jangada. */
+@Tag("thorough")
 @Timeout(300)
 class BackupIT {
     private static final long SEED = 20;
@@ -29,7 +30,6 @@ class BackupIT {
                 "needs etcd (Debian: etcd-server and etcd-client)");
     }
 
-    @Tag("thorough")
     @Test
     void threeMembersRestoreASnapshotOfEtcd(@TempDir Path folder) throws Exception {
         Path snapshot = folder.resolve("snapshot");
@@ -106,7 +106,6 @@ class BackupIT {
         assertThat(run(endpoint, "get", "after")).isEqualTo("after\nrestore\n");
     }
 
-    @Tag("thorough")
     @Test
     void errorsHaveTheExitCodesOfEtcdctl(@TempDir Path folder) throws Exception {
         Path snapshot = folder.resolve("snapshot");

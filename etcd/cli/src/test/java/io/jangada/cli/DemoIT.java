@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the demo prints its endpoints, serves there, and stops its members when it ends. {@link DemoConsoleIT} tests its routes. */
+@Tag("thorough")
 class DemoIT {
     @Test
     void servesUntilItIsStopped(@TempDir Path folder) throws Exception {
@@ -28,7 +29,6 @@ class DemoIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void goesOnWithTheDirectoryOfARelease(@TempDir Path folder) throws Exception {
         List<String> endpoints;
@@ -46,7 +46,6 @@ class DemoIT {
     }
 
     /** With users, a member tells its status to nobody else. The demo must not take that for silence. */
-    @Tag("thorough")
     @Test
     void restartsAMemberOfAClusterWithUsers(@TempDir Path folder) throws Exception {
         try (var demo = RunningDemo.start(Program.path(), folder)) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,7 @@ class DistributionIT {
         assertThat(process.waitFor()).isEqualTo(3);
     }
 
+    @Tag("thorough")
     @Test
     void archiveContainsTheProgram() throws Exception {
         Program.Result listed = Program.run(Map.of(), List.of("tar", "-tvzf",

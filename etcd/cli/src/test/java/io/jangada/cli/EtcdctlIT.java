@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +127,7 @@ class EtcdctlIT {
         }
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("eachMember")
     void grantsLeasesThatExpireAndAreKeptAndRevoked(String endpoint) throws Exception {

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a JVM whose objects live just long enough to reach the old generation. */
+@Tag("thorough")
 class OldGenerationTest {
     @Test
     void garbageDoesNotFillTheHeap() {

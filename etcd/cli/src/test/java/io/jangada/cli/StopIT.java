@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member stops gracefully, in the promised time, and exits with 0. */
+@Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StopIT {
     /** The promise of docs/operating.md, "Stopping a member". */
@@ -34,7 +35,6 @@ class StopIT {
         cluster = new Cluster(3, folder).start();
     }
 
-    @Tag("thorough")
     @Test
     void leaderExitsWithZeroUnderLoad() throws Exception {
         try (var writers = new Writers(cluster.members(), 4)) {
@@ -75,7 +75,6 @@ class StopIT {
     }
 
     /** Programs that rotate logs send this signal, and etcd ignores it. */
-    @Tag("thorough")
     @Test
     void otherSignalsAreIgnored() throws Exception {
         MemberProcess told = cluster.members().getFirst();
@@ -86,7 +85,6 @@ class StopIT {
         assertThat(told.isAlive()).isTrue();
     }
 
-    @Tag("thorough")
     @Test
     void membersStoppedAtTheSameTimeExitWithZero() throws Exception {
         try (var writers = new Writers(cluster.members(), 4)) {
@@ -101,7 +99,6 @@ class StopIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     @Timeout(120)
     void longRunningCommandsContinueAtAnotherMember() throws Exception {

@@ -14,6 +14,7 @@ import io.jangada.mvcc.backend.Table;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StateHashTest {
     private static final int KEYS = 12;
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void doesNotDependOnHowFarDeletionHasCome(long seed) {

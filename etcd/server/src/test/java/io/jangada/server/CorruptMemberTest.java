@@ -37,10 +37,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three members after rows of one of them were changed while it was stopped. */
+@Tag("thorough")
 class CorruptMemberTest {
     private static final Duration OFTEN = Duration.ofMillis(300);
     private static final CorruptionConfig OFF = CorruptionConfig.DEFAULT;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the first answers after a start to serializable reads, which a member answers from its own data. */
+@Tag("thorough")
 class FirstAnswersTest {
     private static final CorruptionConfig OFF = CorruptionConfig.DEFAULT;
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -45,7 +46,6 @@ class FirstAnswersTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void memberWithoutQuorumAnswersSerializableReadsFromItsOwnData() throws Exception {
         try (var cluster = new ThreeMembers(folder)) {

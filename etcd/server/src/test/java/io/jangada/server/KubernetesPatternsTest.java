@@ -50,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the access patterns of kube-apiserver, with several clients against one member. */
+@Tag("thorough")
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class KubernetesPatternsTest {
     private static final String PREFIX = "/registry/pods/";
@@ -144,7 +145,6 @@ class KubernetesPatternsTest {
         assertThat(state).isEqualTo(byKey(kv.range(list().build())));
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = 2)
     void listAndWatchTogetherGiveTheWholeStateForMoreSeeds(long seed) throws Exception {

@@ -24,11 +24,13 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests answers that the member produces while it sends them, through all kinds of client ports. */
+@Tag("thorough")
 class LongRangePortsTest {
     private static final int KEYS = 8;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);

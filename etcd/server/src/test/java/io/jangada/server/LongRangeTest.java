@@ -212,6 +212,7 @@ class LongRangeTest {
     }
 
     /** The member does not hold the whole answer for a range in reverse order, nor for one as JSON. */
+    @Tag("thorough")
     @Test
     void sortedAndFilteredLongRangesAreCompleteAlsoAsJson() throws Exception {
         assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND), expected.reversed());

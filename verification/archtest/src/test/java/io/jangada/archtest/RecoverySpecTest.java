@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. Only a change of the specification can change the results,
  * so the long checks are a command of their own: see CONTRIBUTING.md.
  */
+@Tag("thorough")
 class RecoverySpecTest {
     private static final String HOLDS = "No error has been found";
 
@@ -33,14 +34,12 @@ class RecoverySpecTest {
         assertThat(check(model("Recovery.cfg"))).contains(HOLDS);
     }
 
-    @Tag("thorough")
     @Test
     void inTheSmallModelSomebodyLeads() throws Exception {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
         "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
@@ -50,7 +49,6 @@ class RecoverySpecTest {
 
     /** Each of these models is a part of one that holds with all guards. */
     @ParameterizedTest
-    @Tag("thorough")
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @CsvSource(delimiter = ';', textBlock = """
             ask;      ChangesMax = 0;                                               OneLeaderATerm
@@ -69,7 +67,6 @@ class RecoverySpecTest {
     }
 
     @Test
-    @Tag("thorough")
     void withoutAbstainingLostPromisesCompleteAQuorum() throws Exception {
         assertThat(check(without(model("Recovery.cfg"), "abstain")))
                 .contains("LostPromisesCompleteNoQuorum is violated");
@@ -77,7 +74,6 @@ class RecoverySpecTest {
 
     /** One of two voters becomes a learner while it has the longer log (etcd-io/etcd#12359). */
     @Test
-    @Tag("thorough")
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     void withoutTellingWhatIsCommittedNobodyLeads() throws Exception {
         String model = with(model("Liveness.cfg"), "Members = {a,b}, Commands = TRUE");

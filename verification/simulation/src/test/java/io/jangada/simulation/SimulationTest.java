@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
  * {@link MemberScenariosTest} or {@link SimulatorScenariosTest}.
  */
 class SimulationTest {
-    private static final long FIRST_SEED = Long.getLong("jangada.seed", 9);
-    private static final int SEEDS = Integer.getInteger("jangada.seeds", 24);
+    private static final long FIRST_SEED = Long.getLong("jangada.seed", 3);
+    private static final int SEEDS = Integer.getInteger("jangada.seeds", 30);
     private static final Duration SPAN = Duration.ofSeconds(60);
 
     @Test
     void everyPromiseIsKept() {
-        areKept(1, 8);
+        areKept(1, 2);
     }
 
     @Tag("thorough")

@@ -6,9 +6,11 @@ import io.jangada.mvcc.backend.Backend;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chains on RocksDB. */
+@Tag("thorough")
 final class RocksChainTest extends ChainContract {
     @TempDir
     private Path folder;

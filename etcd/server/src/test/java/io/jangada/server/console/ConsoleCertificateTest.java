@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class ConsoleCertificateTest {
         server.close();
     }
 
+    @Tag("thorough")
     @Test
     void certificateNamesTheUserOnlyForTheConsolesOwnPage() throws Exception {
         start(ConsoleMode.ON, CertificateUse.USER);

@@ -118,6 +118,7 @@ class ExplorerTest {
         assertThat(result.violation()).as(name).startsWith(property);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @CsvSource("2, 1, 0, 0, 161362")
     void everyStateOfASmallerScopeHasTheProperties(int terms, int entries, int crashes,
