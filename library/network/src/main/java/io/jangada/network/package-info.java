@@ -1,7 +1,7 @@
 /**
- * What a member needs from its peers, as ports: messages that may be lost, snapshots that arrive or
- * are known not to, and the listener that gets both. Any thread may send; the listener is called by
- * the network's own threads.
+ * The interfaces between a member and its peers. Messages may be lost; the sender of a snapshot
+ * learns the result. Any thread may send. The network's own threads call the listener, which
+ * receives both.
  */
 @NullMarked
 package io.jangada.network;

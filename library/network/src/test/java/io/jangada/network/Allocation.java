@@ -11,7 +11,7 @@ public final class Allocation {
 
     private Allocation() {}
 
-    /** So many bytes since the thread began. */
+    /** The number of bytes since the thread began. */
     public static long bytes() {
         return THREADS.getCurrentThreadAllocatedBytes();
     }

@@ -13,9 +13,10 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * Ports of loopback that Linux gives to nobody else for a minute, so that tests run side by side. The system gives out no
-     * port that still has a closed connection in the state TIME_WAIT. A server that asks for the port by its number gets
-     * it, since Java and etcd set SO_REUSEADDR (socket(7), tcp(7)).
+     * Returns loopback ports that Linux reserves for a minute, so that tests can run in parallel.
+     * The system does not assign a port that still has a closed connection in the state TIME_WAIT.
+     * A server that asks for the port by its number gets it, since Java and etcd set SO_REUSEADDR
+     * (socket(7), tcp(7)).
      */
     public static List<Integer> reserve(int count) throws IOException {
         var ports = new ArrayList<Integer>();

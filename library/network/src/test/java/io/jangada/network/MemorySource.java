@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemorySource implements SnapshotSource {
     private final Bytes bytes;
     private final long failsAt;
-    /** The least position that was read; the largest number before. */
+    /** The lowest position that was read; {@code Long.MAX_VALUE} before the first read. */
     public final AtomicLong firstRead = new AtomicLong(Long.MAX_VALUE);
-    /** Completed when closed; a second time fails. */
+    /** Completes when the source is closed. A second close fails. */
     public final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-    /** With {@code size} bytes; reads from {@code failsAt} on fail. */
+    /** A snapshot of {@code size} bytes. Reads fail from the position {@code failsAt} on. */
     public MemorySource(int size, long failsAt) {
         byte[] random = new byte[size];
         new Random(size).nextBytes(random);
@@ -25,7 +25,7 @@ public final class MemorySource implements SnapshotSource {
         this.failsAt = failsAt;
     }
 
-    /** All of it. */
+    /** The whole content. */
     public Bytes bytes() {
         return bytes;
     }

@@ -4,13 +4,19 @@ package io.jangada.network;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** Damage as it comes: bytes that change, vanish, come twice, or were another message's. Pure functions. */
+/**
+ * Damages a message: changes, drops or repeats bytes, or mixes in bytes of another message. Pure
+ * functions.
+ */
 public final class Mutations {
     private static final int STEPS_MAX = 4;
 
     private Mutations() {}
 
-    /** {@code bytes}, which stay as they are, after one to four accidents; {@code other} may be mixed in. */
+    /**
+     * Returns a copy of {@code bytes} with one to four mutations, which may take bytes from
+     * {@code other}.
+     */
     public static byte[] of(byte[] bytes, byte[] other, RandomGenerator random) {
         byte[] mutated = bytes.clone();
         for (int i = 1 + random.nextInt(STEPS_MAX); i > 0; i--) {

@@ -17,37 +17,37 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what it is told. The fields say how it behaves. */
+/** Records the network's events. A test controls its behaviour through the fields. */
 public final class RecordingListener implements NetworkListener {
-    /** What arrived. */
+    /** The messages that arrived. */
     public final BlockingQueue<Message> received = new LinkedBlockingQueue<>();
-    /** The groups of what arrived. */
+    /** The group of each message that arrived. */
     public final BlockingQueue<Long> groups = new LinkedBlockingQueue<>();
-    /** Who is unreachable. */
+    /** The peers that were reported as unreachable. */
     public final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
-    /** What certainly did not leave. */
+    /** The messages that were certainly not sent. */
     public final BlockingQueue<Message> dropped = new LinkedBlockingQueue<>();
     /** Notes that arrived. */
     public final BlockingQueue<Bytes> notes = new LinkedBlockingQueue<>();
-    /** Gets the way back of each note. */
+    /** Receives the reply callback of each note. */
     public volatile Consumer<Consumer<Bytes>> onNote = ignored -> {};
-    /** Who connected. */
+    /** The peers that connected. */
     public final BlockingQueue<Long> connected = new LinkedBlockingQueue<>();
     /** The peers whose process has ended. */
     public final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
-    /** Who says that this member was removed. */
+    /** The peers that reported this member as removed. */
     public final BlockingQueue<Long> removedBy = new LinkedBlockingQueue<>();
-    /** What is told of groups, by their numbers. */
+    /** The rosters that this listener returns, by group. */
     public final Map<Long, Bytes> rosters = new ConcurrentHashMap<>();
     /** Snapshots that arrived whole. */
     public final BlockingQueue<Bytes> snapshots = new LinkedBlockingQueue<>();
-    /** What came with the last snapshot that was offered. */
+    /** The header of the offered snapshot. */
     public final CompletableFuture<Message.InstallSnapshot> header = new CompletableFuture<>();
     /** Completed by an abort. */
     public final CompletableFuture<Boolean> aborted = new CompletableFuture<>();
     /** How many sinks were opened. */
     public final AtomicInteger opened = new AtomicInteger();
-    /** What is done when a peer connects. */
+    /** Runs when a peer connects. */
     public volatile LongConsumer onConnected = ignored -> {};
     /** Whether messages are refused. */
     public volatile boolean busy;
@@ -55,12 +55,12 @@ public final class RecordingListener implements NetworkListener {
     public volatile boolean wantsNone;
     /** Whether snapshots are refused when they are complete. */
     public volatile boolean rejects;
-    /** From which position on writes fail. */
+    /** Writes fail from this position on. */
     public volatile long failsAt = Long.MAX_VALUE;
 
-    /** Whether what has come of a broken snapshot is kept. */
+    /** Whether to keep the received part of a broken transfer. */
     public volatile boolean keeps;
-    /** What was kept. */
+    /** The part that was kept of a broken transfer. */
     public final AtomicReference<Bytes> partial = new AtomicReference<>(Bytes.EMPTY);
     private final AtomicReference<@Nullable SnapshotOffer> partialOffer = new AtomicReference<>();
 
@@ -128,7 +128,7 @@ public final class RecordingListener implements NetworkListener {
         return next(received);
     }
 
-    /** The next of {@code queue}; waits for it. */
+    /** Waits for the next element of {@code queue}, and returns it. */
     public static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
         return queue.take();
     }

@@ -21,7 +21,7 @@ public final class Samples {
 
     private Samples() {}
 
-    /** Every record with the least and the most that it can hold. */
+    /** Every kind of message, with its smallest and its largest values. */
     public static List<Message> messages() {
         var max = new EntryId(MAX, MAX);
         var confState = new ConfState(List.of(1L, ID_MAX), List.of(4L), List.of(1L, 2L),
@@ -131,7 +131,7 @@ public final class Samples {
         return Bytes.wrap(bytes);
     }
 
-    /** An empty append whose commit index tells it from others. */
+    /** An empty append that its commit index identifies. */
     public static Message numbered(long from, long to, long number) {
         return new Message.AppendRequest(from, to, 1, EntryId.ZERO, List.of(), number);
     }

@@ -215,7 +215,7 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
 
         /**
          * Leaves out entries that the state machine cannot apply. The log names them when a group stops. Give all members the same set, and
-         * keep it until each has made a snapshot behind these entries. Members whose states differ because of this option stop or log an
+         * keep it until each has made a snapshot that covers these entries. Members whose states differ because of this option stop or log an
          * error. Default: none.
          */
         public Builder skippedEntries(Set<EntryId> value) {

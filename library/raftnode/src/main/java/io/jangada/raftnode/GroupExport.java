@@ -4,7 +4,7 @@ package io.jangada.raftnode;
 import io.jangada.raft.model.EntryId;
 
 /**
- * What an {@linkplain RaftNode#export export} has. Immutable.
+ * Describes an {@linkplain RaftNode#export export}. Immutable.
  *
  * @param last the last entry. Of several survivors, choose the one with the greatest, in the order of {@link EntryId}: first the term, then
  *     the index. That member has every acknowledged write that any of them has (Raft thesis 3.6.1)

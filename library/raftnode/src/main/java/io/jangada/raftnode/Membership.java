@@ -352,8 +352,8 @@ public final class Membership {
     }
 
     /**
-     * Continues the call in progress. Called at each tick, and when something has ended for which
-     * the call may wait.
+     * Continues the call in progress. Called at each tick, and after each event for which the call
+     * may be waiting.
      */
     void look() {
         MembershipCall call = current;

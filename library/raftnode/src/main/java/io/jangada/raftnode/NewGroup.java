@@ -18,7 +18,7 @@ import java.util.List;
  * Turns an export into the first snapshot of a new group, whose only voter is this member. One member begins, and the others get its state:
  * so no two members of the group can begin from different exports. For the thread that starts the group.
  *
- * <p>The new log begins far behind the export's end. The old group may have gone on after the export, and its indexes live on outside, as
+ * <p>The new log begins far beyond the export's end. The old group may have gone on after the export, and its indexes live on outside, as
  * the IDs of sessions for example. A client of such a session must find it expired, and not find another client's. The gap has a random
  * part, because the same export may begin one group after the other.
  */

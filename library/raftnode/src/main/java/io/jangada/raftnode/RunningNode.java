@@ -148,7 +148,7 @@ final class RunningNode<R> {
         front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
         core = new RawNode(parts.coreConfig(applied.index(),
                 new ChangeEndings.Refusals(parts, proposer.changes(), this::refusedAtLimit)));
-        // First of all, because messages from peers may arrive before {@link #begin}.
+        // Abstain first, because messages from peers may arrive before {@link #begin}.
         core.step(new LocalEvent.Abstain(true));
         clock = new GroupClock(host.loops().clock());
         node = new Node(core, front, NodeLimits.DEFAULT, clock, new Output());

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/embedding.md shows, on real disk and sockets. */
+/** The examples of docs/embedding.md, on a real disk and real sockets. */
 class EmbeddingTutorialTest {
 
     /** Stock by article; a command is an article and by how much its stock changes. */
@@ -81,7 +81,7 @@ class EmbeddingTutorialTest {
         }
     }
 
-    /** Counts what is applied, and how often the log was forced. */
+    /** Counts the applied proposals and the forces of the log. */
     static final class Counted implements RaftMetrics {
         final LongAdder applied = new LongAdder();
         final LongAdder forces = new LongAdder();
@@ -342,7 +342,10 @@ class EmbeddingTutorialTest {
         assertThat(node.status().confState().voters()).containsExactly(1L, 2L);
     }
 
-    /** The two are a majority of the old group, and take {@code first} for its third member. */
+    /**
+     * The two old members are a majority of the old group, and mistake {@code first} for its third
+     * member.
+     */
     private void oldMembersReturnAndWrite(Member first) throws IOException {
         RaftHost second = open(2);
         RaftHost third = open(3);

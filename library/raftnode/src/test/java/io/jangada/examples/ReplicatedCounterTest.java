@@ -22,7 +22,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What README.md shows: three members of a counter in one JVM, on real disk and sockets. */
+/**
+ * The example of README.md: three members of a counter in one JVM, on a real disk and real sockets.
+ */
 class ReplicatedCounterTest {
 
     static final class Counter implements MemoryState<Long> {

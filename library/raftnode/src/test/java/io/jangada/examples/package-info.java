@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The programs that README.md and docs/embedding.md show, which use what an embedder can use, as tests. */
+/** The examples of README.md and docs/embedding.md, as tests. They use only the public API. */
 @NullMarked
 package io.jangada.examples;
 

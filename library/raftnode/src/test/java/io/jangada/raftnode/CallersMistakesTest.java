@@ -30,7 +30,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an embedder does wrong is refused where it is done, and spares the other groups of the host. */
+/**
+ * An embedder's mistake fails in the call that makes it, and does not affect the host's other
+ * groups.
+ */
 class CallersMistakesTest {
     private static final List<Member> ALONE = List.of(new Member(1, List.of()));
 
@@ -116,7 +119,10 @@ class CallersMistakesTest {
         assertThat(propose(other)).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** Its other members would have the same error, and so their other groups. */
+    /**
+     * The same error occurs on every member. If it stopped the host, the other groups would stop
+     * everywhere.
+     */
     @Test
     void anErrorInOneStateMachineStopsItsGroupAlone() throws Exception {
         RaftNode<Integer> other = start(2);
@@ -137,7 +143,7 @@ class CallersMistakesTest {
         assertThat(propose(other)).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** Its commands go too deep. */
+    /** A state whose commands overflow the stack. */
     private static final class Deep implements MemoryState<Integer> {
         @Override
         public Integer apply(Bytes command) {
@@ -174,7 +180,10 @@ class CallersMistakesTest {
         assertThat(propose(start(1))).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** Not only when the group starts, with the core's names. */
+    /**
+     * Otherwise the error would appear only when the group starts, and use the core's names for the
+     * options.
+     */
     @Test
     void whatTheCoreWouldRefuseIsRefusedAtOnce() throws IOException {
         assertThatIllegalArgumentException()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class CatchUpTest {
     private static final long MEMORY_BYTES = 1 << 20;
     private static final String LARGE = "x".repeat(10_000);
-    /** Three times the memory. */
+    /** Three times as many lines as the log keeps in memory. */
     private static final int LINES = 300;
 
     private final Cluster cluster = new Cluster(3,

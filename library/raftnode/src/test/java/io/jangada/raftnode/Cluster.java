@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 final class Cluster {
     static final Duration LONG = Duration.ofSeconds(30);
     private static final int RECORD_BYTES_MAX = 1 << 14;
-    /** What fits into the log. */
+    /** Limits with which a proposal fits into a record of the log. */
     static final GroupLimits LIMITS = GroupLimits.DEFAULT
             .withProposalBytesMax(RECORD_BYTES_MAX - Envelope.HEADER_BYTES);
 
@@ -52,7 +52,7 @@ final class Cluster {
     final Map<Long, Running> running = new TreeMap<>();
     private final Map<Long, KnownPeers> peers = new TreeMap<>();
     private final Map<Long, RaftMetrics> metrics = new TreeMap<>();
-    /** Of the program that a member runs from its next start on; 1 if it is not named. */
+    /** The program version of each member, from its next start on; 1 by default. */
     final Map<Long, Integer> versions = new TreeMap<>();
     /** Whether members remember the steps of requests from their next start on. */
     boolean tracing;
@@ -130,13 +130,13 @@ final class Cluster {
         return options.apply(GroupConfig.builder(group, how, all).limits(LIMITS)).build();
     }
 
-    /** Gives {@code told} to the member from its next start on. */
+    /** Lets the member report its metrics to {@code told}, from its next start on. */
     <M extends RaftMetrics> M metrics(long id, M told) {
         metrics.put(id, told);
         return told;
     }
 
-    /** The process dies and what it had not forced is lost. */
+    /** Kills the member's process. Its disk loses the writes that were not forced. */
     void crash(long id) {
         Running member = running(id);
         running.remove(id);
@@ -147,7 +147,7 @@ final class Cluster {
         disk(id).restart(Tear.LOSE_ALL);
     }
 
-    /** Stops in order; returns how long that took. */
+    /** Stops the member cleanly, and returns how long that took. */
     Duration stop(long id) {
         long begun = loops.clock().nanos();
         result(running(id).host().closeAsync());

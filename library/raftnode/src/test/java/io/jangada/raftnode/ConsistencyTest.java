@@ -36,7 +36,7 @@ class ConsistencyTest {
                 "is refused: " + reason);
     }
 
-    /** Three members, of which one follows and has applied "a". */
+    /** Returns a follower that has applied "a". */
     private static long followerWithA(Cluster cluster) {
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * Three members, of which the disk of one is not to be trusted, many times over: nothing acknowledged is
- * lost, nobody has anything that others have not, and the member is repaired. {@link LongDamageCampaignTest} tries
- * it more often.
+ * Repeated trials with three members, one of which has a faulty disk. No acknowledged write may be
+ * lost, all members must have the same state, and the member must recover.
+ * {@link LongDamageCampaignTest} runs more trials.
  */
 class DamageCampaignTest {
     private static final long FIRST_SEED = Long.getLong("jangada.seed", 1);
@@ -69,7 +69,7 @@ class DamageCampaignTest {
             restart(id);
         }
 
-        /** Whether the member can be read from; a read is asked for again where it is refused. */
+        /** Whether the member serves a read. Retries refused reads. */
         boolean reads(long id) {
             for (int i = 0; i < 10; i++) {
                 if (cluster.result(cluster.node(id).readIndex()) instanceof ReadResult.Ready) {
@@ -84,7 +84,7 @@ class DamageCampaignTest {
             return 1 + random.nextLong(3);
         }
 
-        /** All members have what was acknowledged, in order, and the same. */
+        /** Checks that all members have the same lines, and the acknowledged ones in order. */
         void check() {
             write(1);
             cluster.await(() -> cluster.running.values().stream()
@@ -107,7 +107,10 @@ class DamageCampaignTest {
         return files.get(random.nextInt(files.size()));
     }
 
-    /** Where something is written: the rest of a segment repeats its last 8 bytes, which nobody reads. */
+    /**
+     * An offset in the written part of a file. The rest of a segment repeats its last 8 bytes, and
+     * is never read.
+     */
     private static long someOffset(MemoryDisk disk, Path path, SplittableRandom random)
             throws IOException {
         try (DiskFile file = disk.open(path)) {
@@ -184,7 +187,10 @@ class DamageCampaignTest {
         }
     }
 
-    /** The system still reads what it could not write, and has forgotten to write it. */
+    /**
+     * After a failed force, reads still return the data, but the operating system will never write
+     * it to the disk.
+     */
     @Test
     void aMemberThatIsOpenedAgainAfterAFailedForceTrustsNothingThatItCovered() throws IOException {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + trials(); seed++) {
@@ -236,7 +242,10 @@ class DamageCampaignTest {
         }
     }
 
-    /** Writes until a write is not acknowledged, or long enough where a majority has room. */
+    /**
+     * Writes until a write is not acknowledged. If a majority has room, stops after a fixed number
+     * of writes.
+     */
     private static void fillUp(Trial trial, int fullCount) {
         for (int i = 0; i < 300; i++) {
             String line = "line " + trial.acknowledged.size() + "x".repeat(1000);

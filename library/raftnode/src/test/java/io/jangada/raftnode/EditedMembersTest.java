@@ -12,7 +12,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Member 1 has begun a group alone; then members 2 and 3 are written into the list, and all are started with it. */
+/**
+ * Member 1 begins a group alone. The user then adds members 2 and 3 to the initial members, and
+ * starts all three.
+ */
 class EditedMembersTest {
     private static final Duration WHILE = Duration.ofSeconds(5);
 

@@ -83,7 +83,7 @@ class EmbeddingTest {
         replicate(directory, lines, before, host -> host);
     }
 
-    /** What a test does to a host before it is opened. */
+    /** Configures a host before it opens. */
     private interface Options {
         RaftHostBuilder apply(RaftHostBuilder host) throws IOException;
     }

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member alone, whose group does not start: nobody else has what it acknowledged before. */
+/**
+ * A group of one member fails to start. No other member has the writes that it has acknowledged.
+ */
 class FailedStartTest {
     private static final List<String> LINES = List.of("one", "two", "three", "four", "five");
 
@@ -66,7 +68,10 @@ class FailedStartTest {
         }
     }
 
-    /** Nobody would stop the group, nor end its futures; the second one has yet to write where it begins. */
+    /**
+     * Otherwise nothing would stop the group or complete its futures. Group 2 is new, and must
+     * still write the start of its log.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aHostThatIsClosedMeanwhileStartsNoGroup(long group) throws IOException {

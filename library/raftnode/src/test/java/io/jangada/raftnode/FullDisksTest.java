@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Three members, and disks that have no room for another segment of the log. */
 class FullDisksTest {
     private static final Path LOG = Path.of("/member/wal");
-    /** So many fill several segments. */
+    /** This many writes fill several segments. */
     private static final int WRITES = 300;
 
     private Cluster cluster;
@@ -49,7 +49,10 @@ class FullDisksTest {
         cluster.disk(id).capacityBytes(Long.MAX_VALUE);
     }
 
-    /** Writes through {@code id}, trying again a little later what is refused; returns why, each time. */
+    /**
+     * Writes through {@code id}, and retries refused writes after a pause. Returns the reason of
+     * each refusal.
+     */
     private List<DropReason> write(long id, int count) {
         List<DropReason> refusals = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -87,7 +90,7 @@ class FullDisksTest {
         assertThat(cluster.propose(leader, "here")).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** Its successor would use it up with what is written meanwhile. */
+    /** Otherwise the next leader's entries would use up that room. */
     @Test
     void aMemberWhoseDiskIsFullKeepsItsRoomForVotes() {
         fill(leader);

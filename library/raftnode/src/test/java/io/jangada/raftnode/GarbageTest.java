@@ -43,7 +43,7 @@ class GarbageTest {
     private int unproposedCount;
     private int appliedCount;
     private int appendCount;
-    /** What the hub allocates to encode messages. TCP encodes them outside the heap. */
+    /** The bytes that the hub allocates to encode messages. TCP encodes them outside the heap. */
     private long encodedBytes;
 
     @BeforeEach

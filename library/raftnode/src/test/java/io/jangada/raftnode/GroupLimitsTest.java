@@ -81,7 +81,10 @@ class GroupLimitsTest {
         }
     }
 
-    /** Its leader asks, at each heartbeat, for what it cannot write. */
+    /**
+     * At each heartbeat, the leader asks again for entries that the follower's disk has not
+     * written.
+     */
     @Test
     void answersThatWaitForADiskAreBounded() throws IOException {
         Cluster cluster = Cluster.of(3);
@@ -125,7 +128,9 @@ class GroupLimitsTest {
                         applied -> assertThat(applied.result()).isEqualTo(11));
     }
 
-    /** How many batches ten lines of ten bytes are that are proposed at once. */
+    /**
+     * Proposes ten lines of ten bytes at once, and returns the number of batches that apply them.
+     */
     private static int batches(Cluster cluster) {
         long leader = cluster.awaitLeader();
         int before = cluster.journal(leader).batches();
@@ -144,7 +149,10 @@ class GroupLimitsTest {
         assertThat(entriesAtOnce(1)).as("one entry may be larger").isOne();
     }
 
-    /** How many of ten entries that a follower lacks it gets in one message, at the most. */
+    /**
+     * Lets a follower miss ten entries, and returns the most entries that it then gets in one
+     * message.
+     */
     private static int entriesAtOnce(int appendBytesMax) throws IOException {
         Cluster cluster = Cluster.of(3, builder -> builder.limits(
                 Cluster.LIMITS.withAppendBytesMax(appendBytesMax)));

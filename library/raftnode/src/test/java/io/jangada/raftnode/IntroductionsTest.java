@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Member 1 of three is real; the test is member 2, twice perhaps. */
+/** Member 1 of three is real. The test plays member 2, sometimes as two processes. */
 class IntroductionsTest {
-    /** A majority has answered; the others have had their time. */
+    /** How long a member waits for the remaining peers after a majority has answered. */
     private static final Duration PATIENCE = Duration
             .ofMillis(100 * (VotingRight.REMAINING_PEERS_WAIT_TICKS + 1));
     private static final Run FIRST = new Run(5, 51);
@@ -44,7 +44,7 @@ class IntroductionsTest {
         throw new AssertionError(thrown);
     }));
 
-    /** Takes all there is, answers nothing, and keeps what hosts say of themselves. */
+    /** Accepts all messages and answers none. Records the messages between hosts. */
     static final class Listener implements NetworkListener {
         private final List<PeerMessage> messages = new ArrayList<>();
 
@@ -108,7 +108,10 @@ class IntroductionsTest {
         return ((Introduction) listener.messages.getLast()).report();
     }
 
-    /** Else a copy from the earlier run could come back unnoticed, although this run has voted. */
+    /**
+     * Otherwise a copy of the disk from the earlier run could return unnoticed, although this run
+     * has voted.
+     */
     @Test
     void anAnswerCountsOnceThePeerHasRecordedThePresentRun() throws Exception {
         Run earlier = lastReport().run();
@@ -160,7 +163,11 @@ class IntroductionsTest {
                                         .isEqualTo(GroupSet.NONE)));
     }
 
-    /** Found by the simulator's seed 325: what a member confirms counts when it may vote, and no sooner. */
+    /**
+     * Member 1 of five gets an answer from one peer, and the second answer only later. Until then,
+     * it must tell even the first peer that it does not vote. Otherwise that peer would count its
+     * acknowledgements too early.
+     */
     @Test
     void itAsksWhoHasAnsweredTooUntilAMajorityHas() throws Exception {
         Cluster five = new Cluster(5, builder -> builder);
@@ -225,7 +232,10 @@ class IntroductionsTest {
         assertThat(ask(next, FIRST).known()).isEqualTo(next);
     }
 
-    /** An older copy of a disk says less of its logs, and asks what it has forgotten: that must not be forgotten here too. */
+    /**
+     * A peer starts from an older copy of its disk, and reports a shorter log. This member must
+     * keep its record of the longer log, because that record proves the loss.
+     */
     @Test
     void whatWasWrittenDownOfAPeersLogsStaysWhileThePeerAsks() throws Exception {
         EntryId said = new EntryId(3, 50);
@@ -244,7 +254,10 @@ class IntroductionsTest {
         run(Duration.ofMillis(50));
     }
 
-    /** Introduces peers to a member of {@code to}, from {@code first} on; returns what the last one hears, which alone stays. */
+    /**
+     * Introduces peers with IDs from {@code first} on to a member of {@code to}. Only the last peer
+     * stays connected; returns its listener.
+     */
     private static Listener introducePeers(Cluster to, long member, long first, int count)
             throws Exception {
         Listener heard = new Listener();

@@ -20,12 +20,12 @@ final class Journal implements StateMachine<Integer> {
     private int batches;
     private int commandsMax = Integer.MAX_VALUE;
     private boolean keepsState;
-    /** What happens while the next snapshot is written. */
+    /** Runs while the next snapshot is written. */
     private Runnable meanwhile = () -> {};
     private Runnable beforeBatch = () -> {};
     private Step recovering = () -> {};
 
-    /** What may fail as a disk does. */
+    /** An action that may fail with an I/O error. */
     interface Step {
         void run() throws IOException;
     }
@@ -47,7 +47,10 @@ final class Journal implements StateMachine<Integer> {
         commandsMax = count;
     }
 
-    /** Has a storage of its own from the next start with this journal on, which finds what it holds by then. */
+    /**
+     * Makes this journal persistent: from its next start on, it recovers the lines that it holds at
+     * that time.
+     */
     synchronized Journal keepState() {
         keepsState = true;
         return this;
@@ -57,12 +60,12 @@ final class Journal implements StateMachine<Integer> {
         meanwhile = happens;
     }
 
-    /** The next batch takes as long as {@code happens}. */
+    /** Runs {@code happens} while the next batch is applied. */
     void whenNextApplied(Runnable happens) {
         beforeBatch = happens;
     }
 
-    /** Does {@code happens} when it is asked what it holds. */
+    /** Runs {@code happens} when the host calls {@link #recover}. */
     void whenRecovering(Step happens) {
         recovering = happens;
     }

@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The log writer's word that an entry is durable comes after the entry was replaced, and came back. */
+/**
+ * The log writer reports an entry as durable after one leader has replaced it and the next has sent
+ * it again.
+ */
 class LateAcknowledgementTest {
     private static final long GROUP = 1;
     private static final Duration FORCE = Duration.ofMillis(50);
@@ -37,7 +40,10 @@ class LateAcknowledgementTest {
         }));
     }
 
-    /** An entry of {@code written} is all that the leader of {@code term} has, and committed if {@code commit} is 2. */
+    /**
+     * An append from the leader of {@code term}, whose only entry has the term {@code written}. The
+     * entry is committed if {@code commit} is 2.
+     */
     private static Message append(long leader, long term, long written, long commit) {
         return new Message.AppendRequest(leader, 1, term, GroupParts.BOOTSTRAP,
                 List.of(entry(written)), commit);
@@ -49,8 +55,10 @@ class LateAcknowledgementTest {
     }
 
     /**
-     * 1. The entry of term 2 is being written. 2. That of term 3 replaces it. 3. The first force ends, and before the node loop hears
-     * of it, the leader of term 4 brings the entry of term 2 again. What is on the disk next is the entry of term 3.
+     * 1. The member writes the entry of term 2. 2. An entry of term 3 replaces it. 3. The first
+     * force ends. Before the node loop learns that, the leader of term 4 sends the entry of term 2
+     * again. The member must not acknowledge it yet, because the disk writes the entry of term 3
+     * next.
      */
     @Test
     void makesNothingDurableThatWasWrittenAgain() throws Exception {

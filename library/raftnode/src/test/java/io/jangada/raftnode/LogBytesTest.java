@@ -44,7 +44,7 @@ final class LogBytesTest {
         }
     }
 
-    /** That may take long, and nobody else may wait for it. */
+    /** Writing the snapshot may take long, and must not hold up other work. */
     @Test
     void whileASnapshotIsWrittenForAMemberEntriesLeaveMemory() throws Exception {
         Cluster cluster = new Cluster(3,

@@ -8,7 +8,10 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 
-/** What is logged as long as this is open, without the values, but with what exceptions say. */
+/**
+ * Collects log messages until it is closed. It leaves out their parameters, and includes the
+ * messages of exceptions.
+ */
 final class LogLines extends Handler implements AutoCloseable {
     private static final Pattern GIVES_UP = Pattern.compile(
             "(?i)\\b(remove|replace|wipe|delete|empty|add it|new cluster|set .* aside)\\b");
@@ -16,7 +19,7 @@ final class LogLines extends Handler implements AutoCloseable {
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    /** What a group logs. */
+    /** Collects the messages of groups. */
     LogLines() {
         this("io.jangada.raftnode");
     }
@@ -30,12 +33,12 @@ final class LogLines extends Handler implements AutoCloseable {
         logger.addHandler(this);
     }
 
-    /** What all of our modules log. */
+    /** Collects the messages of all our modules. */
     static LogLines ofAll() {
         return new LogLines("io.jangada");
     }
 
-    /** What tells an operator to take a member out of its group, or its data from it. */
+    /** The messages that advise an operator to remove a member or delete its data. */
     List<String> advisingToGiveAMemberUp() {
         return lines.stream().filter(line -> GIVES_UP.matcher(line).find()).toList();
     }

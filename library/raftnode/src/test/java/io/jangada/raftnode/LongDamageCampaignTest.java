@@ -3,7 +3,7 @@ package io.jangada.raftnode;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same with 40 seeds, or with {@code -Djangada.trials=1000}. */
+/** The damage campaign with 40 seeds. For more, set {@code -Djangada.trials=1000}. */
 @Tag("thorough")
 class LongDamageCampaignTest extends DamageCampaignTest {
     @Override

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MetricsTest {
 
-    /** Keeps what it is told. */
+    /** Records the measurements. */
     private static final class Told implements RaftMetrics {
         private final List<String> proposals = new ArrayList<>();
         private final List<Long> leaders = new ArrayList<>();

@@ -43,7 +43,10 @@ class OneCallMembershipTest {
         return follower;
     }
 
-    /** Found by the simulator's seed 711770: it waited for the vote of the one that was gone. */
+    /**
+     * The leader removes the other of two voters, and then both crash. After its restart, the
+     * leader must not wait for the removed member's vote.
+     */
     @Test
     void theLastVoterGoesOnAloneAfterACrash() throws Exception {
         Cluster cluster = Cluster.of(2);
@@ -58,7 +61,11 @@ class OneCallMembershipTest {
         assertThat(cluster.awaitLeader()).isEqualTo(last);
     }
 
-    /** Found by the simulator's seed 640816517119: its disk had the change, and not that it was committed. */
+    /**
+     * The leader removes the other of two voters, and crashes just as that member applies its
+     * removal. The leader's slow disk has the change, but not the commit index that covers it.
+     * After its restart, the leader must still elect itself alone.
+     */
     @Test
     void theLastVoterGoesOnAloneWhateverItsDiskLackedWhenTheOtherLeft() throws Exception {
         Cluster cluster = Cluster.of(2);
@@ -105,7 +112,10 @@ class OneCallMembershipTest {
         assertThat(cluster.journal(4).lines()).containsExactly("a");
     }
 
-    /** The snapshot that the first one got does not have the second one in it. */
+    /**
+     * The snapshot for the first new member does not list the second, so the leader cannot reuse
+     * it.
+     */
     @Test
     void oneAfterTheOtherIsAdded() throws Exception {
         Cluster cluster = Cluster.of(3);
@@ -190,7 +200,10 @@ class OneCallMembershipTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Those who remain part from it before it hears of the commit: it learns of its removal as they turn it away. */
+    /**
+     * The remaining members disconnect before the old leader learns of the commit. It learns of its
+     * removal when they refuse its connections.
+     */
     @Test
     void aLeaderThatIsRemovedAndDoesNotHearOfItIsAnswered() throws Exception {
         Cluster cluster = Cluster.of(3);
@@ -249,7 +262,10 @@ class OneCallMembershipTest {
         assertThat(cluster.propose(1, "b")).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** A leader that was just elected, or has an earlier change, refuses others: whoever sent one on hears of it. */
+    /**
+     * A leader refuses a change just after its election, or while another is pending. It tells the
+     * member that forwarded the change.
+     */
     @Test
     void changesOfTwoMembersAtOnceAreMadeOneAfterTheOther() throws Exception {
         Cluster cluster = Cluster.of(3);

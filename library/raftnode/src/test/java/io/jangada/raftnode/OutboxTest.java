@@ -105,7 +105,10 @@ class OutboxTest {
         assertThat(notices).isNotEmpty();
     }
 
-    /** It would be turned away, or wait for a leader, if it did not hear that it has to go. */
+    /**
+     * Without the commit notice, the removed member would have its connections refused, or wait for
+     * a leader.
+     */
     @Test
     void whoIsRemovedIsToldAtOnce() {
         beginBurst();

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A bug of the embedder's own code stops no more than it has to, and is named. */
+/** A bug in the embedder's code stops as little as possible, and the member reports it. */
 class OwnBugsTest {
     private static final long GROUP = 2;
 

@@ -81,7 +81,10 @@ class QuestionsTest {
         assertThat(cluster.loops.runUntil(asked::isDone, PATIENCE.dividedBy(2))).isTrue();
     }
 
-    /** It could tell a client that its lease has ended, which is another's. */
+    /**
+     * Otherwise a server could take the answer about another lease, and tell a client that its
+     * lease has ended.
+     */
     @Test
     void anAnswerToAnEarlierRunIsNotTaken() throws Exception {
         List<Consumer<Bytes>> replies = new ArrayList<>();
@@ -101,7 +104,7 @@ class QuestionsTest {
         assertThat(asked.join()).isEqualTo(new AskResult.Answered(Bytes.utf8("to the second")));
     }
 
-    /** The network is still there when the questions have ended. */
+    /** The network still works after the questions are closed. */
     @Test
     void whoStopsAsksNothingMore() {
         Questions questions = new Questions(cluster.peers(1),

@@ -80,7 +80,7 @@ class RaftNodeTest {
         }
     }
 
-    /** In the log it would end every member that comes to apply it. */
+    /** If such an entry reached the log, it would stop every member that applies it. */
     @Test
     void whatNobodyCouldApplyIsNotTakenFromAPeer() throws Exception {
         Cluster cluster = Cluster.of(3);
@@ -147,7 +147,10 @@ class RaftNodeTest {
         cluster.await(() -> again.journal().lines().size() == 102, "recovered from file and log");
     }
 
-    /** The transfer, and what the member does with it, take longer than the log that is kept for members that lag. */
+    /**
+     * While the member receives and installs the snapshot, the leader writes more entries than it
+     * usually keeps for lagging members.
+     */
     @Test
     void aMemberThatCatchesUpBySnapshotNeedsOneWhateverIsWrittenMeanwhile() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(5));
@@ -240,7 +243,10 @@ class RaftNodeTest {
         cluster.await(() -> kept.lines().size() == 50, "caught up");
     }
 
-    /** Though the machine has not been asked since to make it durable. */
+    /**
+     * This holds even if the state machine has not persisted its state since it restored the first
+     * snapshot.
+     */
     @Test
     void aStateThatCameAsASnapshotNeedsItsRoomBesideTheNextOne() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(5));
@@ -276,7 +282,11 @@ class RaftNodeTest {
         assertThat(cluster.disk(1).list(SNAPSHOTS)).hasSize(1);
     }
 
-    /** Found by the simulator's seed 812509. */
+    /**
+     * While a follower writes its own snapshot, it falls behind and receives a newer one from the
+     * leader. Its own snapshot ends while the slow disk still installs the leader's. The follower
+     * must not compact its log for the older snapshot.
+     */
     @Test
     void aLogIsNotCutBehindASnapshotThatIsBeingInstalled() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(0));
@@ -510,7 +520,7 @@ class RaftNodeTest {
         assertThat(cluster.awaitLeader()).isNotEqualTo(target);
     }
 
-    /** What the machine has open of its own may be closed after that. */
+    /** Once the host is closed, the application may close the state machine's own resources. */
     @Test
     void theEndOfAHostWaitsForTheCommandThatIsBeingApplied() throws Exception {
         Cluster cluster = Cluster.of(1);
@@ -556,7 +566,9 @@ class RaftNodeTest {
         assertThat(cluster.node(cluster.leader()).status().term()).isEqualTo(term + 1);
     }
 
-    /** It counts anew who is active. */
+    /**
+     * After each quorum check, the leader counts its followers as inactive until they answer again.
+     */
     @Test
     void aLeaderThatHasYetToHearItsFollowersAgainHandsOverToo() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.heartbeatTicks(3));
@@ -622,7 +634,7 @@ class RaftNodeTest {
         assertThat(cluster.stop(leader)).isBetween(Duration.ofMillis(900), Duration.ofSeconds(1));
     }
 
-    /** That loop is needed for the end, and what waits for it would wait until it gives up. */
+    /** Closing needs that loop. If the call waited there, it would block until its timeout. */
     @Test
     void aHostMayBeClosedByItsOwnLoop() throws Exception {
         Cluster cluster = Cluster.of(3);
@@ -662,7 +674,10 @@ class RaftNodeTest {
         return cluster;
     }
 
-    /** As its own callers are: they need not wait until the time of their proposals is over. */
+    /**
+     * Like the leader's own callers, the follower's callers get a refusal at once instead of a
+     * timeout.
+     */
     @Test
     void aLeaderThatHandsOverRefusesWhatIsForwardedToIt() throws Exception {
         Cluster cluster = settled();
@@ -683,7 +698,10 @@ class RaftNodeTest {
         assertThat(cluster.journal(leader).lines()).containsExactly("first", "again");
     }
 
-    /** What is kept for votes and changes of membership is not for them, either. */
+    /**
+     * Forwarded commands must not use the room that is reserved for votes and changes of
+     * membership.
+     */
     @Test
     void aLeaderWithAFullDiskRefusesWhatIsForwardedToIt() throws Exception {
         Cluster cluster = settled();
@@ -747,7 +765,10 @@ class RaftNodeTest {
         assertThat(cluster.propose(1, "again")).isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** Its followers hear of the commit when nothing else waits for their disks, and answer without them. */
+    /**
+     * The followers learn of the commit when they have nothing else to write, so they need no
+     * second force.
+     */
     @Test
     void eachMemberForcesOnceForALoneProposal() throws IOException {
         Cluster cluster = Cluster.of(3);

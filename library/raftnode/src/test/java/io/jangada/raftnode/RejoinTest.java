@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that have lost something of what they promised come back by themselves, and do no harm before. */
+/** Members that have lost acknowledged data recover by themselves, and do no harm meanwhile. */
 class RejoinTest {
     private static final Path SEGMENT = Path.of("/member/wal/0000000000000001.wal");
     private static final Duration WHILE = Duration.ofSeconds(20);
@@ -72,7 +72,10 @@ class RejoinTest {
                 .orElseThrow();
     }
 
-    /** It is found out, which makes it a learner, and becomes a voter again that has everything. */
+    /**
+     * Waits until the member's loss is detected, it becomes a learner, and it votes again with all
+     * entries.
+     */
     private static void awaitRejoin(Cluster cluster, long id) {
         cluster.await(() -> cluster.node(id).status().confState().learners().contains(id),
                 "member " + id + " is a learner");
@@ -88,7 +91,7 @@ class RejoinTest {
                 .map(one -> one.journal().lines()).distinct().count() == 1, "equal journals");
     }
 
-    /** Whether the cluster gets on with {@code id} and one other member only. */
+    /** Checks that the cluster works with only {@code id} and one other member. */
     private static void canElectWith(Cluster cluster, long id) {
         long other = cluster.running.keySet().stream().filter(one -> one != id).findFirst()
                 .orElseThrow();
@@ -131,7 +134,7 @@ class RejoinTest {
         canElectWith(cluster, wiped);
     }
 
-    /** So that its host's other groups go on. */
+    /** The host needs no restart, so its other groups keep running. */
     @Test
     void aGroupThatHasStoppedIsRepairedOnTheSameHostOnceItIsDiscarded() throws IOException {
         Cluster cluster = cluster();
@@ -149,7 +152,7 @@ class RejoinTest {
         canElectWith(cluster, stopped);
     }
 
-    /** Of {@code size} members, the first of which began it alone. */
+    /** A cluster that member 1 began alone, and that has grown to {@code size} members. */
     private static Cluster grown(int size, boolean earlyElection) throws IOException {
         Cluster cluster = Cluster.of(1, builder -> builder.earlyElection(earlyElection));
         for (long id = 2; id <= size; id++) {
@@ -187,8 +190,9 @@ class RejoinTest {
     }
 
     /**
-     * Where it led at once, it took the others for removed, and told them so. Where their leader was heard first, it followed that
-     * one, and voted as if it had forgotten nothing.
+     * If the wiped member elects itself at once, it must not tell the others that they were
+     * removed. If it hears their leader first, it must not follow that leader and vote as if it had
+     * lost no data.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -219,7 +223,10 @@ class RejoinTest {
         awaitEqual(cluster);
     }
 
-    /** Its state machine begins anew, with the members of the beginning, and learns of the others from the log. */
+    /**
+     * Its state machine restarts with the initial membership, and learns of the other members from
+     * the log.
+     */
     @Test
     void aMemberThatBeganAloneAsksTheOthersLikeAnyOther() throws IOException {
         Cluster cluster = grown(3, true);
@@ -233,7 +240,9 @@ class RejoinTest {
         cluster.await(() -> cluster.node(1).votingGroup().votingRight().votes(), "the others tell");
     }
 
-    /** The two that are left know each other, though not from the same configuration. */
+    /**
+     * The two remaining members must elect a leader, although they have different configurations.
+     */
     @Test
     void aMemberThatWasAwayWhileOthersWereReplacedVotesForThose() throws IOException {
         Cluster cluster = cluster();
@@ -252,7 +261,10 @@ class RejoinTest {
         awaitEqual(cluster);
     }
 
-    /** It would come back with entries of its own, and take them for those of the others. */
+    /**
+     * Otherwise the copy would rejoin with entries that it wrote alone, and mistake them for the
+     * group's.
+     */
     @Test
     void aCopyOfAMemberThatWasAloneWithALearnerStops() throws IOException {
         Cluster cluster = Cluster.of(1);
@@ -273,7 +285,7 @@ class RejoinTest {
         awaitLeftBehind(cluster, 1);
     }
 
-    /** What a peer says may be there before the loop gets to the beginning. */
+    /** A peer's message may arrive before the node loop has begun the group. */
     @Test
     void aMemberAbstainsBeforeItHearsAnything() throws IOException {
         Cluster cluster = Cluster.of(3);
@@ -306,7 +318,7 @@ class RejoinTest {
         assertThat(cluster.awaitLeader()).as("the other one is given up").isEqualTo(1);
     }
 
-    /** It knows a run from before the one that the others had told of. */
+    /** The removed member knows an older run of the voter than the other members had reported. */
     @Test
     void theLastVoterGoesOnWhateverARemovedOneKnowsOfIt() throws IOException {
         Cluster cluster = Cluster.of(5);
@@ -341,7 +353,7 @@ class RejoinTest {
                 .isFalse();
     }
 
-    /** As after copies of all disks that were made one after the other, while clients wrote. */
+    /** All members start from backups that were taken one after the other, while clients wrote. */
     @Test
     void whereNobodyCanBeElectedAnyMoreTheLogSaysSo() throws IOException {
         Cluster cluster = cluster();
@@ -368,7 +380,10 @@ class RejoinTest {
         assertThat(cluster.leader()).isZero();
     }
 
-    /** Two of the five are learners by now: one that has just lost its disk, too, and does not hear the leader, cannot know that. */
+    /**
+     * Two of five members are recovering as learners. A third loses its disk too and does not hear
+     * the leader, so it cannot know that the two are no longer voters.
+     */
     @Test
     void whileAMajorityRepairsMembersNobodyIsAdvisedToGiveUp() throws IOException {
         Cluster cluster = Cluster.of(5);
@@ -401,7 +416,9 @@ class RejoinTest {
         }
     }
 
-    /** The others were started with empty directories, and have begun without it. */
+    /**
+     * The other members were started with empty directories, and have begun a new group without it.
+     */
     @Test
     void aMemberThatAloneWasRestoredStops() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
@@ -437,7 +454,10 @@ class RejoinTest {
         }
     }
 
-    /** Found by the simulator's seed 811610. */
+    /**
+     * While member 1 is down, member 4 joins and becomes the leader. Member 1 restarts without
+     * knowing member 4, and its first messages to that leader are lost. It must still catch up.
+     */
     @Test
     void aMemberThatWasDownWhileTheLeaderWasAddedCatchesUp() throws IOException {
         Cluster cluster = cluster();
@@ -455,7 +475,10 @@ class RejoinTest {
         awaitEqual(cluster);
     }
 
-    /** Found by the simulator's seed 710378. */
+    /**
+     * Member 4 joins and becomes the leader. Member 1 then loses its disk, and knows only the three
+     * initial members. It must recover through a leader that its configuration lacks.
+     */
     @Test
     void aWipedMemberThatWasNeverToldOfTheLeaderComesBack() throws IOException {
         Cluster cluster = cluster();
@@ -471,7 +494,10 @@ class RejoinTest {
         awaitRejoin(cluster, 1);
     }
 
-    /** Its peers have taken the new run for the present one when it is asked about, and remember no claims. */
+    /**
+     * When group 2 starts, the peers have already accepted the new run. They no longer know how far
+     * the old run's log went.
+     */
     @Test
     void aGroupThatIsStartedAfterItsHostHasFoundALossHasLostToo() throws IOException {
         Cluster cluster = Cluster.of(3);
@@ -496,7 +522,10 @@ class RejoinTest {
         cluster.await(() -> second.votingGroup().votingRight().votes(), "votes again");
     }
 
-    /** More than a record or a report names. The member crashes in the middle of their recovery. */
+    /**
+     * The host has more groups than a record or a report can list. It crashes in the middle of
+     * their recovery.
+     */
     @Test
     @Tag("thorough")
     void aWipedHostRecoversAnyNumberOfGroups() throws IOException {
@@ -536,7 +565,11 @@ class RejoinTest {
         nodes.forEach(node -> cluster.await(() -> reached.test(node.status()), "all groups"));
     }
 
-    /** Found by the simulator's seed 730004. */
+    /**
+     * A member loses its disk and recovers while a peer is down. That peer returns, and still knows
+     * the run before the loss. The member must not treat this as a second loss: it keeps its vote,
+     * also after a restart.
+     */
     @Test
     void whoHearsOfALossAgainThatWasMadeGoodHasNotLostAnything() throws IOException {
         Cluster cluster = Cluster.of(5);
@@ -595,7 +628,10 @@ class RejoinTest {
         awaitRejoin(cluster, restored);
     }
 
-    /** Without what they had written down, each of them would know no more than that there was such a run. */
+    /**
+     * The peers must have stored how far the member's log went. Otherwise they would know only its
+     * run after their restart.
+     */
     @Test
     void aCopyOfTheSameRunIsFoundOutByThoseWhoWereStartedSince() throws IOException {
         Cluster cluster = cluster();
@@ -625,7 +661,7 @@ class RejoinTest {
         return underRepair;
     }
 
-    /** What was made good before does not make good what was lost since. */
+    /** The earlier recovery does not cover the data that the member has lost since. */
     @Test
     void aCopyFromBeforeItWasRepairedIsRepairedAgain() throws IOException {
         Cluster cluster = cluster();
@@ -639,7 +675,10 @@ class RejoinTest {
         canElectWith(cluster, wiped);
     }
 
-    /** Else it would vote before it is known that the run that the copy does not remember is over, and be found wanting then. */
+    /**
+     * The copy does not remember the member's latest run. If it voted before that run is known to
+     * be over, it would then lose its vote again.
+     */
     @Test
     void aCopyIsRepairedOnceItIsTakenForThePresentRun() throws IOException {
         Cluster cluster = cluster();
@@ -658,7 +697,10 @@ class RejoinTest {
                 .isFalse();
     }
 
-    /** It would be one of two, and what it confirms does not count: the other is let go when it does. */
+    /**
+     * After the removal, the wiped member would be one of two voters, and its acknowledgements do
+     * not count. So the leader may remove the other voter only after the recovery.
+     */
     @Test
     void whoHasForgottenSomethingCountsForNoQuorumThatIsToCome() throws IOException {
         Cluster cluster = cluster();
@@ -687,7 +729,10 @@ class RejoinTest {
         awaitVoteAtOnce(cluster, down);
     }
 
-    /** What could not be read once may be whole, and other members may have the same trouble: nothing is set aside. */
+    /**
+     * The member sets nothing aside: a file may be intact although one read has failed, and other
+     * members may have the same problem.
+     */
     @Test
     void aReadThatFailsRefusesTheStartAndLosesNothing() throws IOException {
         Cluster cluster = cluster();
@@ -702,7 +747,7 @@ class RejoinTest {
         awaitVoteAtOnce(cluster, down);
     }
 
-    /** As a damaged inode does, but only for a moment. */
+    /** The calls fail as with a damaged inode, but only once. */
     @Test
     void aSegmentThatCannotBeExaminedForAMomentIsNotDamaged() throws IOException {
         Cluster cluster = cluster();
@@ -723,7 +768,7 @@ class RejoinTest {
                 .filter(name -> name.endsWith(".damaged")).toList();
     }
 
-    /** Nobody could repair it. */
+    /** No other member could replace the log. */
     @Test
     void theDamagedLogOfTheOnlyVoterIsNotSetAside() throws IOException {
         Cluster cluster = Cluster.of(1);
@@ -758,7 +803,7 @@ class RejoinTest {
         assertThat(cluster.journal(id).lines()).contains("first 19", "last");
     }
 
-    /** Though its configuration names no other. */
+    /** The member recovers although its list of initial members names no peer. */
     @Test
     void aMemberThatIsNoLongerAloneIsRepaired() throws IOException {
         Cluster cluster = Cluster.of(1);
@@ -801,7 +846,10 @@ class RejoinTest {
         }
     }
 
-    /** Whichever sector it is: none is taken for a torn write, which would be cut. */
+    /**
+     * The member must not mistake any zeroed sector for a torn write, because it would then
+     * truncate the log.
+     */
     @Test
     void aZeroedSectorDoesNotVoteForAMemberThatLagged() throws IOException {
         for (long at = 0; at < 3072; at += 512) {
@@ -863,7 +911,10 @@ class RejoinTest {
         assertThat(cluster.node(damaged).votingGroup().votingRight().votes()).isFalse();
     }
 
-    /** Its peer had answered, and crashes before it would have written down whom, if it did not do that first. */
+    /**
+     * The peer crashes just after its answer. So it must have stored the member's run before it
+     * answered.
+     */
     @Test
     void whoAnswersAMemberKnowsItsRunWhateverCrashesThen() throws IOException {
         Cluster cluster = new Cluster(2, builder -> builder);
@@ -885,7 +936,11 @@ class RejoinTest {
         assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
     }
 
-    /** Found by the simulator's seed 719627769506: the one that knew of the wiped run was heard, and did not hear. */
+    /**
+     * Only member 2 knows the first run of member 1, which then loses its disk. Member 1 hears
+     * member 2 but cannot reach it. The answer of member 3 makes a majority, but member 1 must wait
+     * for member 2, which proves the loss.
+     */
     @Test
     void whoIsHeardAndKnowsAnotherRunIsWaitedFor() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
@@ -906,7 +961,11 @@ class RejoinTest {
         awaitRejoin(cluster, 1);
     }
 
-    /** Simulated (seed 700067): its successor replaced what it said that it had, and two of three did not vote. */
+    /**
+     * A leader that is cut off appends an entry, which its successor may replace. If it reported
+     * that entry as durable, its shorter log would later look like a loss of data, and cost it its
+     * vote.
+     */
     @Test
     void whatMayBeReplacedIsNotClaimed() throws Exception {
         Cluster cluster = Cluster.of(3);

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A member that was removed while it was away hears so when it is back, and nobody else does; the time is virtual. */
+/**
+ * A member that was removed while it was away learns this when it returns. No other member gets
+ * such a report. In virtual time.
+ */
 class RemovedMembersTest {
     private static final Duration WHILE = Duration.ofSeconds(5);
 
@@ -32,7 +35,10 @@ class RemovedMembersTest {
         return tellers;
     }
 
-    /** What is known of a peer is kept for a group that may have it. */
+    /**
+     * The host keeps its record of a peer, because a group that has not started may still have that
+     * peer.
+     */
     @Test
     void nobodyHasLeftBeforeAllGroupsOfTheDiskHaveStarted() {
         HostPeers peers = new HostPeers(new LoopbackHub().join(1, Runnable::run), 1,
@@ -46,7 +52,11 @@ class RemovedMembersTest {
         assertThat(peers.left()).containsExactly(3L);
     }
 
-    /** Found by the simulator's seed 494101067575: it waited for a leader for ever. */
+    /**
+     * A member is removed while it is down. The others compact that change out of their logs, and
+     * restart. They must still tell the member of its removal when it returns, or it would wait for
+     * a leader for ever.
+     */
     @Test
     void itHearsSoFromMembersThatWereRestartedSince() throws Exception {
         Cluster cluster = Cluster.of(3,
@@ -101,7 +111,7 @@ class RemovedMembersTest {
                 .isInstanceOf(ProposalResult.Applied.class);
     }
 
-    /** As when a shard is moved away, and back. */
+    /** This happens when a shard moves to another host and back. */
     @Test
     void itComesBackToAGroupThatItHasDiscarded() throws Exception {
         Cluster cluster = Cluster.of(3);

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * One of three members has a disk that hangs within a force, or is slow at each; a client goes on proposing to
- * whoever leads.
+ * One of three members has a disk that hangs in one force, or is slow in each. A client keeps
+ * proposing to the current leader.
  */
 class StalledDiskTest {
     private static final Duration HANG = Duration.ofSeconds(30);
@@ -75,7 +75,10 @@ class StalledDiskTest {
         client.schedule(() -> go(number + 1), PAUSE.toNanos());
     }
 
-    /** Lets {@code member} hang for a while, or be slow for as long; returns when that began. */
+    /**
+     * For a fixed time, lets each force of {@code member} take {@code force}. Returns when the
+     * stall began.
+     */
     private Duration stall(long member, Duration force) {
         cluster.node(member).addObserver(new RaftObserver() {
             @Override

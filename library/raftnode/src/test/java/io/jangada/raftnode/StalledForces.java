@@ -11,8 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Disks whose forces take virtual time: the WAL loop that forces waits, and all other loops go on meanwhile. They
- * run within the force, and what is for the loop that waits is kept until it has ended. A test can also stall an apply loop.
+ * Disks whose forces take virtual time. The WAL loop that forces waits, and all other loops run
+ * inside that call. Tasks for the waiting loop are queued until the force ends. A test can also
+ * stall an apply loop.
  */
 final class StalledForces implements EventLoops {
     private static final String WAL = "wal-";
@@ -41,7 +42,7 @@ final class StalledForces implements EventLoops {
         backgroundDelay = delay;
     }
 
-    /** {@code disk} is the member's. */
+    /** Applies the stalls of {@code member} to {@code disk}. */
     void watch(long member, MemoryDisk disk) {
         disk.beforeForces(() -> stall(member));
     }

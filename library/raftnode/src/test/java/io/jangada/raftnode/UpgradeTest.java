@@ -80,7 +80,7 @@ class UpgradeTest {
         assertThat(node.whenAllKnow(3)).isCompletedWithValue(false);
     }
 
-    /** Who has not been heard may know nothing new. */
+    /** A member that has not reported its version may run the oldest one. */
     @Test
     void aMemberThatIsAwayCountsAsTheFirstVersion() throws Exception {
         Cluster cluster = new Cluster(3, builder -> builder);

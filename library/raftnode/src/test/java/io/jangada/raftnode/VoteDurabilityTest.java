@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A vote counts once its term and it are durable: before, a member that crashes would vote again. */
+/**
+ * A vote counts only once the vote and its term are durable. Otherwise a member could crash and
+ * vote again.
+ */
 class VoteDurabilityTest {
     private static final Duration LONG_FORCE = Duration.ofSeconds(60);
     private static final Duration WHILE = Duration.ofSeconds(20);
@@ -42,7 +45,11 @@ class VoteDurabilityTest {
         assertThat(votes).as("votes for %s in term %s", leader, term).isGreaterThanOrEqualTo(2);
     }
 
-    /** Seed 552 of the simulator: all forgot a promotion, and one of the two voters before it had lost its data. */
+    /**
+     * All members apply a change of membership, and then crash. Their disks must show that the
+     * change is committed. Otherwise all could forget a promotion, and depend on the vote of an
+     * earlier voter that has lost its data.
+     */
     @Test
     void membersKnowAfterACrashThatAnAppliedChangeIsCommitted() throws IOException {
         Cluster cluster = Cluster.of(3);
@@ -65,7 +72,10 @@ class VoteDurabilityTest {
         return found.group(1).map(WalRecovery.Group::hardState).orElse(HardState.EMPTY);
     }
 
-    /** Two others are enough to elect it: with a crash between, it would lead the same term twice, with different entries. */
+    /**
+     * The votes of the two others suffice. If a crash erased its own vote, the candidate could lead
+     * the same term twice, with different entries.
+     */
     @Test
     void whoAsksForVotesFindsItsOwnAfterACrash() throws IOException {
         Cluster cluster = Cluster.of(3);

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may depend on whom, where Maven's arrows, which are transitive, say too little. */
+/**
+ * Checks the allowed dependencies between modules and packages. Maven cannot, because its
+ * dependencies are transitive.
+ */
 class ArrowsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");
@@ -63,7 +66,7 @@ class ArrowsTest {
                 .check(House.CLASSES);
     }
 
-    /** A format that others may take as it is. */
+    /** Other projects can then use this file format without our other modules. */
     @Test
     void bboltKnowsTheJdkAlone() {
         classes().that().resideInAPackage("io.jangada.bbolt..").should()

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a module shows of itself to whoever requires it. */
+/** The types and signatures that a module exposes to the modules that require it. */
 final class ExportedSignatures {
     private final Module module;
     private final Set<Module> seen = new HashSet<>();
@@ -104,7 +104,7 @@ final class ExportedSignatures {
         return isShownPart(type) && module.isExported(type.getPackageName());
     }
 
-    /** Public with all the types around it. */
+    /** Whether the type and all its enclosing types are visible outside their package. */
     private static boolean isShownPart(Class<?> type) {
         for (Class<?> each = type; each != null; each = each.getEnclosingClass()) {
             if (!isPublic(each.getModifiers())) {

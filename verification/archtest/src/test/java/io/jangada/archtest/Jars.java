@@ -64,7 +64,7 @@ record Jars(List<Path> files, Set<String> unexported) {
         return jar;
     }
 
-    /** Those of the jars that have one of the classes {@code names}. */
+    /** The jars that have one of the classes {@code names}. */
     Jars withAnyOf(Set<String> names) throws IOException {
         List<Path> chosen = new ArrayList<>();
         for (Path file : files) {

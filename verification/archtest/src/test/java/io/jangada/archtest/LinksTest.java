@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every link from a page to a file or a heading of this project leads there. */
+/** Every link from a page to a file or a heading of this project has an existing target. */
 class LinksTest {
     private static final Pattern LINK = Pattern
             .compile("\\]\\((?!https?://)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
@@ -34,7 +34,7 @@ class LinksTest {
         assertThat(broken).isEmpty();
     }
 
-    /** At the root, in a module or an example, and below {@code docs}. */
+    /** The pages at the root, in modules and examples, and below {@code docs}. */
     private static List<Path> pages() throws IOException {
         try (Stream<Path> near = Files.walk(Checkout.ROOT, 3);
                 Stream<Path> documents = Files.walk(Checkout.ROOT.resolve("docs"))) {
@@ -49,7 +49,10 @@ class LinksTest {
                 && (link.group(2) == null || anchors(target).contains(link.group(2)));
     }
 
-    /** As GitHub makes them: lower case, hyphens for spaces, and no other marks. */
+    /**
+     * The anchors of the headings, as GitHub makes them: lower case, hyphens for spaces, and no
+     * other punctuation.
+     */
     private static List<String> anchors(Path page) throws IOException {
         return text(page).lines().filter(line -> line.matches("#+ .*"))
                 .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT)
@@ -57,7 +60,7 @@ class LinksTest {
                 .toList();
     }
 
-    /** Without blocks of code, which may look like links and headings. */
+    /** The page without its code blocks, whose lines may look like links and headings. */
     private static String text(Path page) throws IOException {
         return Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
     }

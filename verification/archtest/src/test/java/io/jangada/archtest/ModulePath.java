@@ -12,9 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The class path of this test as a module path: what the build has made, as modules. */
+/** Treats this test's class path as a module path, to examine the build's output as modules. */
 final class ModulePath {
-    /** Those that have a descriptor of their own. */
+    /** Our modules that have a module descriptor. */
     static final Set<String> MODULES = Set.of("io.jangada.raft", "io.jangada.wal",
             "io.jangada.network", "io.jangada.raftnode", "io.jangada.mvcc", "io.jangada.checker");
 
@@ -31,7 +31,7 @@ final class ModulePath {
                 .resolve(FINDER, ModuleFinder.of(), names);
     }
 
-    /** Where the modules of a configuration are, as an argument of java and javac. */
+    /** The module path of {@code configuration}, as an argument for java and javac. */
     static String argument(Configuration configuration) {
         List<String> places = new ArrayList<>();
         configuration.modules().forEach(module -> places
@@ -50,7 +50,10 @@ final class ModulePath {
         return ModuleFinder.of(usable.toArray(Path[]::new));
     }
 
-    /** Whether it can be a module at all; a name of a file that gives no module name is none. */
+    /**
+     * Whether {@code path} can be a module. It cannot if no module name can be derived from its
+     * file name.
+     */
     private static boolean isModule(Path path) {
         try {
             return !ModuleFinder.of(path).findAll().isEmpty();

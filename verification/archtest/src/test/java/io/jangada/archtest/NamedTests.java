@@ -13,7 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The tests of all modules, by the names under which the tables of documents point to them. */
+/** The tests of all modules, by the names that tables in the documents use for them. */
 final class NamedTests {
     private static final Pattern NAME = Pattern.compile("`(\\w+)\\.(\\w+)`");
 
@@ -25,7 +25,7 @@ final class NamedTests {
     }
 
     /**
-     * Those of this working tree.
+     * Reads the tests of this working tree.
      *
      * @throws AssertionError if two test classes have one name
      */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java on the pages is that of tests, line by line, indentation apart. */
+/** The Java examples on the pages match code in tests, line by line, apart from indentation. */
 class PagesTest {
     private static final int README_LINES_MAX = 39;
 

@@ -45,7 +45,7 @@ class ReleasedApiTest {
         compare(release, ReleasedSources.build(release, directory), directory);
     }
 
-    /** The jars that users have are the last word. This also checks {@link ReleasedSources}. */
+    /** The published jars are authoritative. This also checks {@link ReleasedSources}. */
     @Tag("thorough")
     @ParameterizedTest
     @MethodSource("releases")

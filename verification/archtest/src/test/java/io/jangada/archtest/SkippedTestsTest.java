@@ -11,7 +11,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The list with which a build ends. */
+/** Tests the list of skipped tests that a build prints at its end. */
 class SkippedTestsTest {
     private static final Instant BEGUN = Instant.parse("2026-01-01T12:00:00Z");
     /** In the form that Surefire 3.6 writes. */

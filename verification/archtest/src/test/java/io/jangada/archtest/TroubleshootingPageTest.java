@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 /** docs/troubleshooting.md quotes messages as the program prints them. */
 class TroubleshootingPageTest {
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
-    /** Where a message goes on with a value, or with the text of its cause. */
+    /** Matches the places where a message continues with a value, or with the text of its cause. */
     private static final Pattern VALUES = Pattern.compile("…|=ID|: ");
     private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
-    /** Of the operating system and the JVM. */
+    /** Messages that come from the operating system or the JVM. */
     private static final Set<String> OTHERS = Set.of("No space left on device",
             "Connection refused", "OutOfMemoryError");
 
@@ -35,7 +35,7 @@ class TroubleshootingPageTest {
         });
     }
 
-    /** In the first column of each table. */
+    /** The messages in the first column of each table. */
     private static List<String> messages() throws IOException {
         List<String> messages = new ArrayList<>();
         for (String row : NamedTests
@@ -46,7 +46,7 @@ class TroubleshootingPageTest {
         return messages;
     }
 
-    /** Of all modules, with the parts of each text joined. */
+    /** The source code of all modules, with concatenated strings joined. */
     private static String code() throws IOException {
         StringBuilder code = new StringBuilder();
         for (Path module : Checkout.modules()) {

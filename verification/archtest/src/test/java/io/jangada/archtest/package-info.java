@@ -1,4 +1,4 @@
-/** The laws of the house, checked over the compiled classes of every module. */
+/** Checks the laws of ARCHITECTURE.md against the compiled classes of every module. */
 @NullMarked
 package io.jangada.archtest;
 

@@ -61,7 +61,10 @@ final class MessageDecoder {
         return build();
     }
 
-    /** The first entry tells about how many will follow, so that the list seldom has to grow. */
+    /**
+     * Estimates the number of entries from the size of the first, so that the list seldom has to
+     * grow.
+     */
     private void addEntry(ProtoReader in) throws MalformedMessageException {
         Entry entry = entry(in);
         if (entries.isEmpty()) {

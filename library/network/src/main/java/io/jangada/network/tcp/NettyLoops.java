@@ -74,7 +74,10 @@ public final class NettyLoops {
         }
     }
 
-    /** Such as {@code 4.2}; the same for all types where jars have no version, as in modules. */
+    /**
+     * The major and minor version, such as {@code 4.2}. If jars have no version, as in modules, all
+     * types get the same result.
+     */
     private static String line(Class<?> type) {
         return String.valueOf(type.getPackage().getImplementationVersion())
                 .replaceFirst("^(\\d+\\.\\d+).*", "$1");

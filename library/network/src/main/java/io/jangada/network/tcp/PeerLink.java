@@ -86,7 +86,10 @@ final class PeerLink {
     private @Nullable HostPort dialed;
     private @Nullable Attempt attempt;
     private @Nullable Connection connection;
-    /** Set while {@code connection} is. The two are the same for a peer of an earlier release. */
+    /**
+     * The connection for entries; null whenever {@code connection} is. The two are the same for a
+     * peer of an earlier release.
+     */
     private @Nullable Connection entries;
     /** The messages that another thread compresses. Later entries wait for them. */
     private @Nullable DeflatedBatch deflating;

@@ -15,11 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever bytes come, they are a message or a refusal, and cost memory in proportion to their number. */
+/**
+ * The decoder either decodes or refuses any input, with memory in proportion to the input's size.
+ */
 class CodecFuzzTest {
-    /** An entry of two bytes becomes objects of about 100. */
+    /** An entry of two bytes decodes to objects of about 100 bytes. */
     private static final int OBJECT_BYTES_MAX = 100;
-    /** The decoder itself, an exception with its text and trace. */
+    /** The memory for the decoder itself, and for an exception with its message and stack trace. */
     private static final int FIXED_BYTES_MAX = 16 << 10;
 
     @ParameterizedTest
@@ -51,7 +53,7 @@ class CodecFuzzTest {
         mutatedMessagesAreMessagesOrRefusals(seed);
     }
 
-    /** The most objects for the fewest bytes. */
+    /** These inputs create the most objects per byte. */
     @ParameterizedTest
     @ValueSource(strings = {"3a00", "4a00", "4a021200", "6200", "0801", "f80100"})
     void manySmallFieldsCostNoMoreThanInProportion(String field) {
@@ -64,7 +66,7 @@ class CodecFuzzTest {
     }
 
     private static void decode(byte[] bytes, String what) {
-        // The first time, the JVM links what builds the text of a refusal.
+        // On the first call, the JVM links the code that builds a refusal's message.
         Optional<Message> message = decoded(bytes);
         long before = Allocation.bytes();
         Optional<Message> again = decoded(bytes);

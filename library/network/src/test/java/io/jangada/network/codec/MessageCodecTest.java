@@ -200,7 +200,7 @@ class MessageCodecTest {
         }
     }
 
-    /** What is accepted must be a message that can be sent on. */
+    /** If the decoder accepts the bytes, the result must be a message that can be sent again. */
     private static void decodeHostile(byte[] bytes) {
         Message message;
         try {

@@ -28,7 +28,7 @@ class DialerTest {
     private final Members members = new Members();
     private final RecordingListener heard = new RecordingListener();
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    /** What the DNS has. */
+    /** The addresses that the DNS returns. */
     private volatile String[] addresses = {};
     private ServerSocket server;
 

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bytes as a network delivers them, in pieces of any size, and as it should not. */
+/** Feeds a connection with intact and damaged frames, in pieces of any size. */
 class FrameFuzzTest {
     private static final int FRAME_BYTES_MAX = 4_096;
 
     /**
-     * What came of some bytes.
+     * The result of feeding bytes to a connection.
      *
      * @param frames kind, group and hash of each body
      * @param reason why the connection was closed
@@ -69,7 +69,7 @@ class FrameFuzzTest {
             byte[] bytes = Mutations.of(good, frame(FrameKind.PING, 2, new byte[0]), random);
             Outcome outcome = received(bytes, random);
 
-            // An exception that nobody expected would be a reason too.
+            // An unexpected exception would also appear as a reason.
             assertThat(outcome.reason()).as("seed %s run %s", seed, run)
                     .doesNotContain("Exception").containsAnyOf("frame", "TLS",
                             Connection.CLOSED_BY_OTHER);
@@ -96,7 +96,10 @@ class FrameFuzzTest {
         }
     }
 
-    /** Whatever length is said: what is held is what came, and never more than a frame and a piece. */
+    /**
+     * Whatever length a frame claims, the connection holds only the received bytes: at most one
+     * frame and one piece.
+     */
     @ParameterizedTest
     @ValueSource(ints = {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 0, 13, FRAME_BYTES_MAX + 1})
     void aLengthOutOfBoundsIsRefusedBeforeAnythingIsAllocatedForIt(int length) {

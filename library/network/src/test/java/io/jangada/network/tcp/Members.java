@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 /** Members of one cluster in this process, on ports that are free. */
 final class Members implements AutoCloseable {
     static final long CLUSTER = 7;
-    /** With times that no test reaches; those that need shorter ones set them. */
+    /** No test reaches these time limits. Tests that need shorter ones set their own. */
     static final TcpLimits LIMITS = TcpLimits.DEFAULTS
             .withTimes(new TcpLimits.Times(60_000, 600_000, 60_000, 20, 1_000, 60_000));
 
@@ -34,7 +34,7 @@ final class Members implements AutoCloseable {
     private final TcpRuntime runtime;
     private final List<TcpNetwork> started = new ArrayList<>();
 
-    /** On epoll where there is, else on NIO. */
+    /** Uses epoll if available, otherwise NIO. */
     Members() {
         var standalone = TcpRuntime.standalone();
         this.runtime = new TcpRuntime(standalone.loops(), blocking, new Random(1),
@@ -55,7 +55,7 @@ final class Members implements AutoCloseable {
         return runtime;
     }
 
-    /** The event loop that all of them share. */
+    /** The event loop that all members share. */
     SingleThreadEventExecutor loop() {
         return (SingleThreadEventExecutor) runtime.loops().next();
     }

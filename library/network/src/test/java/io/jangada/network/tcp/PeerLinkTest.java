@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Peers that say nothing for the time to keep a connection alive, which passes when the tests say so. */
+/** Peers that are silent for the keep-alive time. The tests decide when that time passes. */
 class PeerLinkTest {
     /** Far more than the buffers of the system hold. */
     private static final int ENTRY_BYTES = 60 << 20;
@@ -65,7 +65,7 @@ class PeerLinkTest {
         members.close();
     }
 
-    /** Half of the time to keep alive has passed, and nothing has come. */
+    /** Tells the link that nothing has arrived for half of the keep-alive time. */
     private void idle() throws InterruptedException {
         for (Channel channel : channels) {
             channel.eventLoop().submit(() -> channel.pipeline()

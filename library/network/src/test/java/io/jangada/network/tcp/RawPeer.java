@@ -14,7 +14,9 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The other end of a connection, byte by byte, for what a well-behaved peer would not do. */
+/**
+ * The other end of a connection. It writes raw bytes, so tests can make it violate the protocol.
+ */
 final class RawPeer implements AutoCloseable {
 
     /**
@@ -44,7 +46,7 @@ final class RawPeer implements AutoCloseable {
         return new RawPeer(server.accept());
     }
 
-    /** Introduces itself and is let in. */
+    /** Sends {@code hello}, and expects the member to accept it. */
     RawPeer handshake(Hello hello) throws IOException {
         send(FrameKind.HELLO, hello.encoded());
         Received answer = receive();
@@ -54,7 +56,7 @@ final class RawPeer implements AutoCloseable {
         return this;
     }
 
-    /** Lets in whoever has connected. */
+    /** Accepts the handshake of the member that has connected. */
     RawPeer welcome(long member) throws IOException {
         return welcome(member, Compression.NONE);
     }
@@ -105,19 +107,19 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
-    /** Receives {@code count} bytes, of whatever. */
+    /** Receives and discards {@code count} bytes. */
     void skip(long count) throws IOException {
         in.skipNBytes(count);
     }
 
-    /** Receives a frame, and answers how long it was. */
+    /** Receives a frame, and returns its length. */
     int receiveBytes() throws IOException {
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
         return frame.length;
     }
 
-    /** Waits until the other end closes; what comes before is thrown away. */
+    /** Waits until the other end closes, and discards all bytes until then. */
     boolean isClosedByOther() {
         try {
             int next;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot of 10 bytes as it comes, in virtual time. Its sink works when a test says so. */
+/** Receives a snapshot of 10 bytes, in virtual time. The tests decide when the sink's tasks run. */
 class SnapshotReceiveTest {
     private static final int STALL_MILLIS = 30_000;
     private static final TcpLimits LIMITS = Members.LIMITS
@@ -99,7 +99,7 @@ class SnapshotReceiveTest {
         assertThat(heard.snapshots).hasSize(1);
     }
 
-    /** What is said before a snapshot: nothing that comes here. */
+    /** Stands in for the handshake before a snapshot. It gets no frames in these tests. */
     private static final class Introduced implements Conversation {
         @Override
         public void frame(FrameKind kind, long group, ByteBuffer body) {}

@@ -54,13 +54,16 @@ class TcpBadPeersTest {
         threeIsWell();
     }
 
-    /** Sends until something arrives: a handshake may take too long, and what waits for it is dropped. */
+    /**
+     * Sends until a message arrives. A handshake may time out, and the link then drops the waiting
+     * messages.
+     */
     private void connect(long from, Member sender, long to, Member recipient)
             throws InterruptedException {
         do {
             sender.network().send(1, Samples.numbered(from, to, 0));
         } while (recipient.heard().received.poll(10, TimeUnit.MILLISECONDS) == null);
-        // What was sent once too often has arrived before this.
+        // Any surplus messages arrive before this one.
         sent++;
         Message last = Samples.numbered(from, to, sent);
         sender.network().send(1, last);
@@ -187,7 +190,10 @@ class TcpBadPeersTest {
         threeIsWell();
     }
 
-    /** Both directions work, on the connections of the beginning, and nothing was lost. */
+    /**
+     * Checks that both directions still work on the original connections, and that no message was
+     * lost.
+     */
     private void threeIsWell() throws Exception {
         sent++;
         one.network().send(1, Samples.numbered(1, 3, sent));

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who gets in, and what a connection may carry. */
+/** Which peers a member accepts, and which frames a connection may carry. */
 class TcpHandshakeTest {
     private static final Hello HELLO = new Hello(Members.CLUSTER, 2, 1, StreamKind.MESSAGES);
 
@@ -66,7 +66,7 @@ class TcpHandshakeTest {
         }
     }
 
-    /** A later build speaks this protocol too, and says more in its introduction. */
+    /** A later release also speaks this protocol, and has more fields in its HELLO. */
     @Test
     void whoSpeaksALaterProtocolTooIsTaken() throws Exception {
         Member one = members.start(1);
@@ -104,7 +104,9 @@ class TcpHandshakeTest {
         }
     }
 
-    /** Another process of member 2 listens at its address: the answer is not for that one. */
+    /**
+     * Another process of member 2 listens at that member's address, and must not get the answer.
+     */
     @Test
     void aNoteIsAnsweredToTheProcessThatSentIt() throws Exception {
         Member one = members.start(1);

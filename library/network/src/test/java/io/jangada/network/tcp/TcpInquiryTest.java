@@ -11,7 +11,7 @@ import io.jangada.raft.model.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who the members are, asked by one that is none. */
+/** A future member asks for the members of a group. */
 class TcpInquiryTest {
     private final Members members = new Members();
 

@@ -260,7 +260,7 @@ class TcpNetworkTest {
         }
         one.network().send(GROUP + 1, Samples.numbered(1, 2, 101));
 
-        // The last is dropped, and so are those that came before it.
+        // The link drops the last message, and all earlier ones.
         assertThat(RecordingListener.next(one.heard().unreachable)).isEqualTo(2);
         assertThat(one.network().stats().get(0).dropped().messages()).isEqualTo(101);
         assertThat(one.heard().dropped).hasSize(101);
@@ -299,7 +299,7 @@ class TcpNetworkTest {
         }
         one.network().updatePeer(Members.peer(2, two.address()));
 
-        // What still waits is sent or dropped without another send to push it.
+        // The link sends or drops the waiting messages without a further call of send.
         await(() -> {
             PeerStats now = one.network().stats().get(0);
             return now.sent().messages() + now.dropped().messages() >= senders * each;
@@ -308,7 +308,7 @@ class TcpNetworkTest {
         assertThat(stats.sent().messages() + stats.dropped().messages())
                 .isEqualTo(senders * each);
         assertThat(stats.queued()).isEqualTo(PeerStats.Traffic.NONE);
-        // What two received in between says nothing about the link as it is now.
+        // The messages that member 2 received meanwhile do not show that the link works now.
         Message last = Samples.numbered(1, 2, each + 1);
         do {
             one.network().send(GROUP, last);
@@ -347,7 +347,10 @@ class TcpNetworkTest {
         }
     }
 
-    /** Appends fill the queue of a peer that does not read; what was sent last comes first. */
+    /**
+     * Appends fill the queue of a peer that does not read. The heartbeat is sent last, and
+     * overtakes them.
+     */
     @Test
     void aHeartbeatOvertakesTheAppendsThatWaitAndIsNeverDroppedForThem() throws Exception {
         TcpLimits limits = Members.LIMITS.withQueue(new TcpLimits.Queue(64, 64L << 20, 64));
@@ -390,7 +393,7 @@ class TcpNetworkTest {
                 assertThat(silent.receive().kind()).isEqualTo(FrameKind.PING);
                 assertThat(silent.isClosedByOther()).isTrue();
             }
-            // It tries again, by itself.
+            // The member reconnects by itself.
             try (RawPeer again = RawPeer.accept(server).welcome(2)) {
                 assertThat(again.receive().kind()).isEqualTo(FrameKind.PING);
                 assertThat(one.network().stats().get(0).connection().lastFailure())
@@ -524,7 +527,7 @@ class TcpNetworkTest {
         do {
             from.network().send(GROUP, Samples.numbered(1, id, 1));
         } while (to.heard().received.poll(10, TimeUnit.MILLISECONDS) == null);
-        // What was sent once too often has arrived before this.
+        // Any surplus messages arrive before this one.
         from.network().send(GROUP, Samples.numbered(1, id, 2));
         Message last = Samples.numbered(1, id, 2);
         Message next;
@@ -539,7 +542,7 @@ class TcpNetworkTest {
         }
     }
 
-    /** Looks until {@code condition} holds, or the test's time is up. */
+    /** Polls until {@code condition} holds, or the test times out. */
     private static void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             if (Thread.interrupted()) {

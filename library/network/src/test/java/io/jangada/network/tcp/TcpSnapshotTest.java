@@ -291,7 +291,10 @@ class TcpSnapshotTest {
         return sender;
     }
 
-    /** Begins one of 10 bytes with the first that it sends: no pause before that could count as a stall. */
+    /**
+     * Offers a snapshot of 10 bytes in the peer's first write, so that no earlier pause can count
+     * as a stall.
+     */
     private RawPeer begunAtOnce() throws IOException {
         RawPeer sender = RawPeer.connect(two.address());
         sender.send(together(RawPeer.bytes(FrameKind.HELLO, HELLO.encoded()),

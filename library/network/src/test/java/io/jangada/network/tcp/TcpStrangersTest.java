@@ -138,7 +138,10 @@ class TcpStrangersTest {
         assertThat(warnings.lines()).isEmpty();
     }
 
-    /** A script deletes a member's data after a mismatch. A knock from another cluster must not cause that. */
+    /**
+     * A script deletes a member's data after a mismatch. A connection from another cluster must not
+     * cause that.
+     */
     @Test
     void onlyAPeerOfTheSameClusterCanMistakeThisMember() throws Exception {
         Member one = members.start(1, hooked);

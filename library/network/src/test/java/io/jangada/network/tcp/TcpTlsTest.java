@@ -252,7 +252,7 @@ class TcpTlsTest {
         assertThat(one.heard().received).isEmpty();
     }
 
-    /** Load balancers look whether a port is open. */
+    /** Load balancers connect only to check that a port is open. */
     @Test
     void aConnectionThatSaysNothingIsNotWorthALine() {
         assertThat(List.of(Connection.CLOSED_BY_OTHER,
@@ -264,7 +264,10 @@ class TcpTlsTest {
                 .noneMatch(Acceptor::isProbe);
     }
 
-    /** A member with {@code options} cannot be dialed, with one reason, and cannot dial, with another. */
+    /**
+     * Checks that connections to a member with {@code options} fail with the reason {@code dialed},
+     * and connections from it with the reason {@code dials}.
+     */
     private void refuses(Member one, TcpOptions options, String dialed, String dials)
             throws Exception {
         Member bad = members.start(9, options);

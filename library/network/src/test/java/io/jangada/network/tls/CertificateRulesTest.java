@@ -70,7 +70,7 @@ class CertificateRulesTest {
     }
 
     private void uses() throws Exception {
-        // What the Kubernetes documentation makes with openssl.
+        // The Kubernetes documentation creates such a certificate with openssl.
         accepted("no signatures", Wish.of(TestAuthority.pair("RSA", "2048"), HOST)
                 .with(usage(KeyUsage.keyEncipherment | KeyUsage.dataEncipherment))
                 .with(extended(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth)));

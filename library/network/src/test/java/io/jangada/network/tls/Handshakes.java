@@ -16,12 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class Handshakes {
     private Handshakes() {}
 
-    /** The acceptor's end, which was dialed as 127.0.0.1; throws what made it fail. */
+    /**
+     * Connects to 127.0.0.1, and returns the acceptor's end. Throws the cause if the handshake
+     * fails.
+     */
     static SslHandler between(TlsContexts acceptor, TlsContexts dialer) throws Exception {
         return between(acceptor, dialer, "127.0.0.1");
     }
 
-    /** The same, dialed as {@code host}. */
+    /**
+     * Connects to {@code host}, and returns the acceptor's end. Throws the cause if the handshake
+     * fails.
+     */
     static SslHandler between(TlsContexts acceptor, TlsContexts dialer, String host)
             throws Exception {
         return open(acceptor, dialer, host).server();
@@ -29,7 +35,7 @@ final class Handshakes {
 
     /** Both ends of a connection, each with its channel. */
     record Ends(SslHandler server, EmbeddedChannel from, SslHandler client, EmbeddedChannel to) {
-        /** Lets the client begin another handshake; throws what made it fail. */
+        /** Lets the client begin another handshake. Throws the cause if that fails. */
         void renegotiate() throws Exception {
             var again = client.renegotiate();
             while (!again.isDone()) {
@@ -89,7 +95,7 @@ final class Handshakes {
         }
     }
 
-    /** Comes from loopback. */
+    /** A channel whose remote address is loopback. */
     private static final class Remote extends EmbeddedChannel {
         @Override
         protected @Nullable SocketAddress remoteAddress0() {

@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that moves when it is told to. */
+/** A clock that only the test advances. */
 public final class ManualClock implements InstantSource {
     private final AtomicLong millis = new AtomicLong(Instant.now().toEpochMilli());
 
-    /** {@code seconds} pass. */
+    /** Advances the clock by {@code seconds}. */
     public void pass(long seconds) {
         millis.addAndGet(1_000 * seconds);
     }

@@ -39,7 +39,7 @@ class SelfSignedTest {
         assertThat(HOSTS).allMatch(host -> CertificateNames.isFor(host, certificate));
     }
 
-    /** After 2049, a time has another form. */
+    /** Certificates encode times after 2049 in another format. */
     @ParameterizedTest
     @ValueSource(longs = {1, 100 * 365})
     void isSignedByItsKeyForBothEndsAndAllHosts(long days) throws Exception {

@@ -48,7 +48,7 @@ public final class TestAuthority {
     private final KeyPair pair;
     private final Path directory;
     private final Path file;
-    /** The certificates between those that it signs and the trusted one, PEM. */
+    /** The intermediate certificates between an issued certificate and the root, in PEM. */
     private final String between;
 
     /** An authority that keeps its files in {@code directory}. */
@@ -61,7 +61,7 @@ public final class TestAuthority {
         write(file, certificate(this.name, pair, List.of(), DAY_SECONDS, true));
     }
 
-    /** One that has expired itself. */
+    /** An authority whose own certificate has expired. */
     static TestAuthority expired(Path directory, String name) throws IOException {
         TestAuthority authority = new TestAuthority(directory, name);
         write(authority.file, authority.certificate(authority.name, authority.pair, List.of(),
@@ -70,7 +70,10 @@ public final class TestAuthority {
         return authority;
     }
 
-    /** The trusted certificate: its own, unless it is below another one. */
+    /**
+     * The file of the root certificate. That is this authority's own, unless it is an intermediate
+     * authority.
+     */
     public Path file() {
         return file;
     }
@@ -80,7 +83,7 @@ public final class TestAuthority {
         return issue(commonName, DAY_SECONDS, hosts);
     }
 
-    /** The same, with a certificate that has expired. */
+    /** Like {@link #mutual}, with a certificate that has expired. */
     public PeerTls expired(String commonName, String... hosts) throws IOException {
         return issue(commonName, -DAY_SECONDS / 2, hosts);
     }
@@ -95,7 +98,7 @@ public final class TestAuthority {
         return PeerTls.mutual(certificate, key, file);
     }
 
-    /** A file, DER, by which the certificate of {@code tls} is revoked. */
+    /** Writes a revocation list in DER that revokes the certificate of {@code tls}. */
     public Path revoke(PeerTls tls) throws IOException {
         Date now = Date.from(Instant.now());
         var builder = new X509v2CRLBuilder(name, now);
@@ -110,7 +113,7 @@ public final class TestAuthority {
         }
     }
 
-    /** A file, DER, by which nothing is revoked. */
+    /** Writes a revocation list in DER that revokes nothing. */
     public Path revokeNothing() throws IOException {
         try {
             return Files.write(directory.resolve("revoked.crl"),
@@ -136,7 +139,7 @@ public final class TestAuthority {
         return PeerTls.mutual(certificate, key, file);
     }
 
-    /** With the curve in it, as openssl writes it. */
+    /** Encodes the key with its curve, as openssl does. */
     private static PemObject sec1(ECPrivateKey key) throws IOException {
         var parameters = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKeyAlgorithm()
                 .getParameters();
@@ -163,7 +166,7 @@ public final class TestAuthority {
     record Wish(KeyPair pair, long fromSeconds, long toSeconds, String signature,
             List<Extension> extensions) {
 
-        /** With nothing but its names. */
+        /** An ordinary certificate for {@code hosts}. */
         static Wish of(KeyPair pair, String... hosts) throws IOException {
             return new Wish(pair, -DAY_SECONDS, DAY_SECONDS, SIGNATURE, List.of())
                     .forHosts(List.of(hosts));
@@ -199,7 +202,7 @@ public final class TestAuthority {
         }
     }
 
-    /** The certificate, with those between it and the authority, and its key. */
+    /** Writes a certificate with its intermediate certificates, and its key. */
     KeyFiles issue(String commonName, Wish wish) throws IOException {
         KeyFiles files = new KeyFiles(directory.resolve(commonName + "-cert.pem"),
                 directory.resolve(commonName + "-key.pem"));
@@ -209,7 +212,7 @@ public final class TestAuthority {
         return files;
     }
 
-    /** One whose certificate this one signs. It is trusted as far as this one is. */
+    /** Creates an intermediate authority that this one signs. Both have the same root. */
     TestAuthority below(String name, Wish wish) throws IOException {
         return new TestAuthority(this, name, wish);
     }

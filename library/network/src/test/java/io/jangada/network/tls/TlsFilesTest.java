@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys that BouncyCastle has written, read without it. */
+/** BouncyCastle writes the keys, and our code reads them without that library. */
 class TlsFilesTest {
     @TempDir
     Path directory;

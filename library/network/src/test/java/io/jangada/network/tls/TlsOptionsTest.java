@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handshakes between two ends in one thread, each narrowed in its way. */
+/** Handshakes between two ends in one thread, each with its own restrictions. */
 class TlsOptionsTest {
     private static final String GCM = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
 

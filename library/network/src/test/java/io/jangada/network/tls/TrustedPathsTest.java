@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrustedPathsTest {
-    /** Two names that issue each other have more orders than anybody can try. */
+    /** If two names issue each other's certificates, there are too many paths to try them all. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void certificatesOfAStrangerAreNotTriedInEveryOrder(@TempDir Path directory)

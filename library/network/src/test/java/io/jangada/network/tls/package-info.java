@@ -1,4 +1,4 @@
-/** Certificates for tests, and tests of what is done with them. */
+/** Tests of TLS, and the certificates for them. */
 @NullMarked
 package io.jangada.network.tls;
 

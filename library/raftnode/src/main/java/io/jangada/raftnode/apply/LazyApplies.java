@@ -8,7 +8,10 @@ import java.util.List;
 
 /** Decides whether committed entries wake the apply loop. On a {@linkplain Laziness lazy} member, a few wait for the next ones. Node loop. */
 public final class LazyApplies {
-    /** The limits keep it short to apply these entries before the next one that somebody waits for. */
+    /**
+     * These limits keep the backlog small, so it hardly delays the next entry that a caller waits
+     * for.
+     */
     private static final int WAITING_COUNT_MAX = 16;
     private static final long WAITING_BYTES_MAX = 64 << 10;
 

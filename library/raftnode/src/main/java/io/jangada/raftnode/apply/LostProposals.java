@@ -25,7 +25,7 @@ public final class LostProposals {
     private final int electionTimeoutTicks;
     private final List<PendingProposals<?>> all;
     private long appliedTerm;
-    /** The state machine has not seen each entry up to this index. */
+    /** The state machine may not have seen all entries up to this index. */
     private long unseenIndex;
     /** The last term whose leader's process ended while it led. */
     private long goneTerm;

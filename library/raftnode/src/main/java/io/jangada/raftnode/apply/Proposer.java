@@ -35,7 +35,7 @@ public final class Proposer<R> {
     private final PendingProposals<MembershipResult> changes;
     /** Whether the apply loop completes futures of this group now. Apply loop. */
     private boolean isAnswering;
-    /** Whether it has made proposals meanwhile. Apply loop. */
+    /** Whether the callbacks of these futures have made proposals. Apply loop. */
     private boolean hasEnqueued;
 
     /** @param coreTerm returns the core's term, on the node loop */

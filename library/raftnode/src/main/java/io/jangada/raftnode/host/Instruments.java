@@ -25,7 +25,7 @@ public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
 
     private static final Logger LOGGER = System.getLogger(Instruments.class.getName());
 
-    /** Without the steps of requests. */
+    /** Instruments that do not trace requests. */
     public Instruments(RaftMetrics metrics, Clock clock) {
         this(metrics, clock, false);
     }

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * Belongs to the node loop.
  */
 public final class SlowDisk {
-    /** A force is slow from here on: a leader sends five heartbeats in this time. */
+    /** A force that takes this long is slow: a leader sends five heartbeats in this time. */
     static final long SLOW_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final Logger LOGGER = System.getLogger(SlowDisk.class.getName());

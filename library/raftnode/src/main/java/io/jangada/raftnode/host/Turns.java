@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the node loop.
  */
 public final class Turns {
-    /** The size of the entries in the apply loop's queue from which groups wait. */
+    /** Groups wait once the entries in the apply loop's queue reach this size. */
     public static final long APPLYING_BYTES_MAX = 16 << 20;
 
     private sealed interface Need {}
@@ -36,7 +36,9 @@ public final class Turns {
     private final Executor nodeLoop;
     private final Executor background;
     private final LongPredicate isCongested;
-    /** No line is empty. The one that was served last comes last. */
+    /**
+     * The waiting groups, by need. No line is empty, and a line moves to the end when it is served.
+     */
     private final Map<Need, SequencedSet<Place>> lines = new LinkedHashMap<>();
     private long applyingBytes;
     /** Whether a turn runs, or a task will begin one. */
@@ -44,7 +46,10 @@ public final class Turns {
     private @Nullable Place current;
     /** Whether the current group may still ask for pages. */
     private boolean takesReads;
-    /** The turn ends after these: the group's questions, and each of its reads. */
+    /**
+     * The unfinished steps of the current turn: one for waking the group, and one for each of its
+     * reads.
+     */
     private int openSteps;
 
     /**
@@ -58,19 +63,25 @@ public final class Turns {
         this.isCongested = isCongested;
     }
 
-    /** Returns the place of another group. Any thread. */
+    /** Creates the place for one more group. Any thread. */
     public Place newPlace() {
         return new Place();
     }
 
-    /** One group's access to the turns. If a question is answered with false, the group joins a line. */
+    /**
+     * One group's access to the turns. If a {@code may} method returns false, the group has joined
+     * a line.
+     */
     public final class Place {
         private Runnable wake = () -> {};
         private long ownApplyingBytes;
 
         private Place() {}
 
-        /** Lets {@code value} begin each turn. The group must then ask again, at the latest in a task that {@code value} queues. */
+        /**
+         * Sets the task that begins each turn of the group. The group must then ask again, at the
+         * latest in a task that {@code value} queues.
+         */
         public void wakeWith(Runnable value) {
             wake = value;
         }
@@ -80,7 +91,10 @@ public final class Turns {
             return (lines.isEmpty() && applyingBytes < APPLYING_BYTES_MAX) || may(APPLY);
         }
 
-        /** Whether the group may send entries to {@code peer} now. Each answer of the peer brings this question, and so moves its line. */
+        /**
+         * Whether the group may send entries to {@code peer} now. Each response of the peer causes
+         * this call, which keeps the peer's line moving.
+         */
         public boolean maySend(long peer) {
             return (lines.isEmpty() && !isCongested.test(peer)) || may(new Send(peer));
         }

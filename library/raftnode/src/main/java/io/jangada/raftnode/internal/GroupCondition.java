@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What the status of a running group does not show: its troubles, and its inside. It only reads what the group keeps anyway. Thread-safe; never blocks. */
+/**
+ * The faults and the internal state of a running group, which its status does not show. This class
+ * only reads data that the group keeps anyway. Thread-safe; never blocks.
+ */
 public final class GroupCondition {
     private final VotingGroup group;
     private final Standing standing;
@@ -35,8 +38,8 @@ public final class GroupCondition {
     }
 
     /**
-     * The inside of the group now, even if it has stopped. The node loop completes the future. Unless the host is tracing, it has no Readys,
-     * messages and elections.
+     * The group's current internal state, even if it has stopped. The node loop completes the
+     * future. Unless the host is tracing, the result has no Readys, messages or elections.
      */
     public CompletableFuture<Inside> inside() {
         return insides.get();

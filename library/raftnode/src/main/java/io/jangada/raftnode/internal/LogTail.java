@@ -41,8 +41,9 @@ public record LogTail(AppliedState base, List<Entry> entries) {
     }
 
     /**
-     * The tail of a state that may have gone on since {@code entries} were read. If the state has applied another entry than they have
-     * there, a leader has replaced that entry and all later ones, so none of them was committed.
+     * The tail of a state that may have advanced since {@code entries} were read. If the state has
+     * applied a different entry at one of their indexes, a leader has replaced that entry and all
+     * later ones. So none of those was committed.
      */
     public static LogTail after(AppliedState base, List<Entry> entries) {
         boolean isReplaced = entries.stream().anyMatch(

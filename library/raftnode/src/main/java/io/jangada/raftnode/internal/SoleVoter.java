@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes a stopped member the only member of its group, without a quorum. It commits the whole log, and behind it changes that remove the
+ * Makes a stopped member the only member of its group, without a quorum. It commits the whole log, and then changes that remove the
  * other members (etcd: CreateConfigChangeEnts). etcd first drops the entries that it does not know to be committed; {@link LogTail} says why
  * they must stay. The next start applies all of this like any committed entries.
  *

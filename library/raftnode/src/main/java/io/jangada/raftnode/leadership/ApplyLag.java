@@ -16,8 +16,8 @@ public final class ApplyLag {
     /** A shorter lag is a burst. This is also the pause after a transfer that fails. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     /**
-     * How long a leader that was too slow goes on reporting a lag. If the work of a leader is what makes members slow, they would otherwise
-     * pass the leadership around.
+     * How long a leader that was too slow keeps reporting a lag. Otherwise, if leading makes any
+     * member slow, the members would pass the leadership around.
      */
     private static final Duration REST = Duration.ofMinutes(5);
 

@@ -20,7 +20,10 @@ final class CatchUps {
     private static final long LONG_LOG_ENTRIES = 5_000;
 
     private final Clock clock;
-    /** Whether the user has asked for a short log. Then it stays only for members that were sent a snapshot. */
+    /**
+     * Whether the user has asked for a short log. The leader then keeps entries only for members
+     * that were sent a snapshot.
+     */
     private final boolean isShort;
     private final Map<Long, Position> lagging = new HashMap<>();
 

@@ -43,7 +43,9 @@ final class Compaction {
         return catchUps;
     }
 
-    /** Records that entries with {@code bytes} more are applied. Returns whether they are enough for a snapshot. */
+    /**
+     * Records that another {@code bytes} of entries are applied. Returns whether a snapshot is due.
+     */
     boolean applied(long bytes) {
         appliedBytes += bytes;
         return appliedBytes > parts.logBytesMax() && appliedBytes > snapshotWorthBytes();

@@ -49,7 +49,7 @@ public final class GroupClock implements SuspendableClock {
     }
 
     /**
-     * The current time without a check for suspensions, which is cheaper. For the begin of a
+     * The current time without a check for suspensions, which is cheaper. For the start of a
      * measurement, after a call of {@link #suspensions}.
      */
     public long beginNanos() {

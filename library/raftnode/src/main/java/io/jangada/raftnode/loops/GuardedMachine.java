@@ -23,7 +23,8 @@ import java.util.List;
  */
 public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine<R> {
 
-    // Only the thread that starts the group makes the first three calls, and the flag of that thread is its owner's.
+    // Only the thread that starts the group calls the next three methods. Its interrupt flag
+    // belongs to the application.
     @Override
     public boolean isPersistent() {
         return machine.isPersistent();

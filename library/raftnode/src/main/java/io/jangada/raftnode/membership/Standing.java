@@ -129,7 +129,7 @@ public final class Standing {
         return removed;
     }
 
-    /** Reports {@code peer} as the one that says that this member was removed. */
+    /** Reports that, according to {@code peer}, this member was removed. */
     public void removedBy(long peer) {
         removed = true;
         tell(one -> one.removedBy(peer));

@@ -59,7 +59,7 @@ public final class LocalReads {
     private final AtomicBoolean refreshing = new AtomicBoolean();
     /** In the order of their deadlines. Node loop. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    /** The begin of the newest confirmed read. Written by the apply loop, read by any thread. */
+    /** When the newest confirmed read began. Written by the apply loop, read by any thread. */
     private volatile @Nullable Moment confirmed;
 
     public LocalReads(GroupParts parts, ReadRounds rounds, EntryApplier<?> applier, Ticker ticker,

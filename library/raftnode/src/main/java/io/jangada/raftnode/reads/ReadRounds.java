@@ -63,7 +63,10 @@ public final class ReadRounds {
             }
         }
 
-        /** The same for the reads that need not wait for the apply loop's turn. Node loop. */
+        /**
+         * Like {@link #ready}, for the reads that need not wait for the apply loop's turn. Node
+         * loop.
+         */
         void readyAtOnce(long index) {
             ReadResult ready = new ReadResult.Ready(index);
             for (Read read : reads) {

@@ -76,7 +76,10 @@ public final class Snapshots implements SnapshotSource {
          */
         void durable(AppliedState at, Runnable cut);
 
-        /** Reports that entries with {@code appliedBytes} more are applied. Returns whether the log wants a snapshot for them. Node loop. */
+        /**
+         * Reports that another {@code appliedBytes} of entries are applied. Returns whether a
+         * snapshot is due. Node loop.
+         */
         boolean isLogFull(long appliedBytes);
 
         /** Reports that {@code peer} is offered the snapshot at {@code index}. Node loop. */
@@ -268,7 +271,10 @@ public final class Snapshots implements SnapshotSource {
                 .takeState(state -> background.execute(() -> write(state, fileWanted))));
     }
 
-    /** About the size that it takes to make the state durable; 0 if that is unknown, or the state machine has its own storage. */
+    /**
+     * About how many bytes it takes to make the state durable; 0 if that is unknown, or the state
+     * machine has its own storage.
+     */
     public long stateBytes() {
         return isPersistent || newest == null ? 0 : newest.bytes();
     }

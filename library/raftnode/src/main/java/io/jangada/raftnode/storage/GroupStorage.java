@@ -132,7 +132,10 @@ public final class GroupStorage implements Storage {
         return memory.firstIndex();
     }
 
-    /** The last index after which the entries in memory take at least {@code bytes}; the one before them if they take less. */
+    /**
+     * The last index after which the entries in memory take at least {@code bytes}. If all of them
+     * take less, the index before the first.
+     */
     public long indexBefore(long bytes) {
         return Math.max(memory.indexBefore(bytes), memory.firstIndex() - 1);
     }
@@ -171,7 +174,7 @@ public final class GroupStorage implements Storage {
             unloadTo(memory.indexBefore(packedBytes));
             return;
         }
-        // The entries that are never packed would exceed so small a limit by themselves.
+        // With such a small limit, the entries that always stay unpacked would already exceed it.
         while (memory.bytes() > keptBytes && memory.firstIndex() <= committed()) {
             unloadTo(memory.firstIndex() + (committed() - memory.firstIndex()) / 4);
         }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Looks inside a group, when somebody asks. Belongs to the node loop.
+ * Reads a group's internal state on request. Belongs to the node loop.
  *
  * @param timeline has what the group has recorded
  * @param core of the group

@@ -16,7 +16,7 @@ record Mark(TraceStep.Kind kind, long member, long at, long number, String threa
                 nanos);
     }
 
-    /** Whether it is the same step for the same member. */
+    /** Whether {@code other} is the same kind of step for the same member. */
     boolean isAs(Mark other) {
         return kind == other.kind && member == other.member;
     }

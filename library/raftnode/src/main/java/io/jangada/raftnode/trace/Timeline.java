@@ -130,14 +130,14 @@ public final class Timeline {
 
     // Marks of the apply loop.
 
-    /** The state machine receives all up to {@code index}. */
+    /** The state machine receives the entries up to {@code index}. */
     public void applying(long index) {
         if (on) {
             apply.mark(Kind.APPLYING, self, index);
         }
     }
 
-    /** The state machine has applied all up to {@code index}. */
+    /** The state machine has applied the entries up to {@code index}. */
     public void applied(long index) {
         if (on) {
             apply.mark(Kind.APPLIED, self, index);

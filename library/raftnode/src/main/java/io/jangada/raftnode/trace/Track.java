@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The latest marks of one loop, in arrays that are written round and round, so that a mark allocates nothing. Thread-safe: by a lock,
- * which its loop alone takes while nobody reads.
+ * The latest marks of one loop. They are kept in ring buffers, so that a mark allocates nothing.
+ * Thread-safe: one lock, which is contended only while another thread reads.
  */
 final class Track {
     private final Clock clock;

@@ -16,7 +16,7 @@ class PendingProposalsTest {
     private final PendingProposals<ProposalResult<String>> pending = new PendingProposals<>(0, 10,
             new ProposalEndings<>(), () -> 1, () -> 1);
 
-    /** One that waits, and its future. */
+    /** A pending proposal with its future. */
     private final class Waiting {
         private final CompletableFuture<ProposalResult<String>> future = new CompletableFuture<>();
         private final PendingProposals<ProposalResult<String>>.Pending proposal;

@@ -43,7 +43,7 @@ final class SequenceMapTest {
         assertThat(map.sequences()).isEmpty();
     }
 
-    /** Two threads want each of them, as an answer and a deadline do: one of them gets it. */
+    /** Two threads race to remove each value, as an answer and a timeout do. */
     @Test
     void oneOfTwoTakers() {
         long all = 4L * SequenceMap.PLACES;

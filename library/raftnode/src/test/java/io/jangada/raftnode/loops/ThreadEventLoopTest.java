@@ -53,7 +53,10 @@ class ThreadEventLoopTest {
         assertThat(loop.inLoop()).isFalse();
     }
 
-    /** The loop falls asleep soon after its last task, so that it takes a few attempts. */
+    /**
+     * This may take a few attempts, because the loop falls asleep only a moment after its last
+     * task.
+     */
     private void untilInPlace(Runnable task) {
         var by = new AtomicReference<Thread>();
         Thread caller = Thread.currentThread();
@@ -154,7 +157,10 @@ class ThreadEventLoopTest {
         failures.clear();
     }
 
-    /** Whoever runs them, tasks run one at a time, each sees what those before it did, and those of a thread keep their order. */
+    /**
+     * Tasks run one at a time, on any thread. Each sees the effects of earlier tasks, and the tasks
+     * of one thread keep their order.
+     */
     @Test
     void tasksOfManyThreadsRunOneAtATime() throws InterruptedException {
         int[] count = new int[1]; // Not atomic: it would come out too low.

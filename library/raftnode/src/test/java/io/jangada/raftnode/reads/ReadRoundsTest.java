@@ -82,7 +82,7 @@ class ReadRoundsTest {
         rounds.read(new ReadRounds.Read(read, 100, needsApplyLoop), 2);
     }
 
-    /** The context of the next question for a read. */
+    /** Returns the context of the next ReadIndex request. */
     private Bytes ask() {
         begin(new CompletableFuture<>(), true);
         run();
@@ -135,7 +135,7 @@ class ReadRoundsTest {
         assertThat(anywhere).isCompletedWithValue(new ReadResult.Ready(APPLIED + 1));
     }
 
-    /** Whoever leads is silent: nobody has taken its place. */
+    /** The leader is silent, and no other member has replaced it. */
     @Test
     void whatTheLeaderDoesNotAnswerIsRefusedSo() {
         CompletableFuture<ReadResult> read = new CompletableFuture<>();

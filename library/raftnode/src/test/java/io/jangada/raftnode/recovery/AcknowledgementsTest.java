@@ -37,7 +37,7 @@ class AcknowledgementsTest {
                 losses);
     }
 
-    /** Simulated: a late report of a loss that was over made its sender a learner again. */
+    /** A late report of a loss must not demote a peer that has already recovered from it. */
     @Test
     void aPeerThatIsPromotedHasRecovered() {
         assertThat(acknowledgements.isIntact(2, lost(TOKEN))).isFalse();

@@ -58,7 +58,7 @@ class VotingRightTest {
     private static final class OneLoss implements Losses {
         private boolean lost;
         private boolean coversAllGroups;
-        /** What waits for the disk, where it is slow. */
+        /** The tasks that wait for a slow disk; null if the disk is fast. */
         private @Nullable List<Runnable> waiting;
 
         @Override
@@ -117,7 +117,10 @@ class VotingRightTest {
         assertThat(right.votes()).isTrue();
     }
 
-    /** Simulated: the majority had never heard of a member that was wiped, and answered first. */
+    /**
+     * The majority that answers first has never heard of the wiped member. Only the last peer can
+     * prove the loss.
+     */
     @Test
     void whoAnswersAMomentLaterThanAMajorityProvesALossToo() {
         right.checkAnswers();
@@ -129,7 +132,7 @@ class VotingRightTest {
         assertThat(right.votes()).isFalse();
     }
 
-    /** The others do not know better; it does, and tells of what it knows once the run before is certainly over. */
+    /** Only this peer knows the earlier run. It answers once that run is certainly over. */
     @Test
     void whoKnowsOfAnotherRunIsWaitedFor() {
         right.checkAnswers();
@@ -159,7 +162,7 @@ class VotingRightTest {
         assertThat(next.state()).isEqualTo(VotingRight.State.LOST_DATA);
     }
 
-    /** Of the voters that it knows nobody may be left. */
+    /** All voters that the member knows may have left the group. */
     @Test
     void thoseAreAskedWhoVoteNow() {
         right.checkAnswers();
@@ -203,7 +206,7 @@ class VotingRightTest {
         assertThat(right.votes()).isTrue();
     }
 
-    /** A peer that could not answer before tells of the loss that is made good. */
+    /** A peer answers late, and reports the loss from which the member has already recovered. */
     @Test
     void aClaimOfARunBeforeTheRepairProvesNoOtherLoss() {
         right.checkAnswers();
@@ -214,7 +217,10 @@ class VotingRightTest {
         assertThat(right.votes()).isTrue();
     }
 
-    /** Simulated: it forgot a second time, and two of three did not vote. */
+    /**
+     * Otherwise the member would record a second loss, which could leave two of three members
+     * without a vote.
+     */
     @Test
     void norDoesItWhileTheRepairIsNotDurableYet() {
         List<Runnable> disk = repairedOnASlowDisk();
@@ -225,7 +231,10 @@ class VotingRightTest {
         assertThat(right.votes()).isTrue();
     }
 
-    /** Simulated: who had been away knew a still older run, and two of three did not vote. */
+    /**
+     * A peer that was away knows an even older run. A second loss could leave two of three members
+     * without a vote.
+     */
     @Test
     void aRunBeforeTheRepairProvesNoOtherLoss() {
         right.checkAnswers();
@@ -237,7 +246,7 @@ class VotingRightTest {
         assertThat(right.votes()).isTrue();
     }
 
-    /** What the disk has yet to do then. */
+    /** Lets the member recover on a slow disk. Returns the tasks that still wait for that disk. */
     private List<Runnable> repairedOnASlowDisk() {
         List<Runnable> disk = new ArrayList<>();
         losses.waiting = disk;
