@@ -43,7 +43,7 @@ class AbstainTest {
     }
 
     @Test
-    void holdsItsVoteInTheLeadersTermForGivenToTheLeader() {
+    void assumesThatItVotedForTheLeaderOfTheTerm() {
         TestNode node = abstaining();
         node.raft.step(new Message.AppendRequest(2, 1, 5, EntryId.ZERO, List.of(), 0));
         assertThat(node.raft.vote()).isEqualTo(2);
@@ -68,7 +68,7 @@ class AbstainTest {
      * relies on what the member acknowledged before that.
      */
     @Test
-    void takesAHeartbeatsWordForNothingThatItWasNotShown() {
+    void heartbeatCommitsOnlyEntriesThatThisLeadersAppendsHaveMatched() {
         TestNode node = abstaining();
         node.raft.step(new Message.AppendRequest(3, 1, 4, EntryId.ZERO,
                 TestNode.entries(1, 4, 4, 4), 1));
@@ -159,7 +159,7 @@ class AbstainTest {
     }
 
     @Test
-    void whoDoesNotLeadDoesNotCareWhoForgot() {
+    void peerForgotIsIgnoredByAFollowerAndForAnUnknownPeer() {
         TestNode node = TestNode.of(1, 1, 2, 3);
         node.raft.step(new LocalEvent.PeerForgot(2));
         TestNode leader = TestNode.of(1, 1, 2, 3).leader();

@@ -39,7 +39,7 @@ final class CampaignDelayTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void theOthersStandInForIt(long seed) {
+    void delayedMemberIsElectedIfThePreferredOneIsCutOff(long seed) {
         TestNetwork network = network(seed);
         network.isolate(2);
         assertThat(leaderAfter(network, 100, 1, 3)).isIn(1L, 3L);

@@ -50,7 +50,7 @@ final class CommitInElectionsTest {
      * the new voters could each elect a leader.
      */
     @Test
-    void aVoteDoesNotCountThatTellsOfAChange() {
+    void candidateStepsDownIfAVoteRevealsACommittedChange() {
         TestNode candidate = member(1, TestNode.voters(1, 2, 3), 1).candidate();
         candidate.raft.step(new Message.VoteResponse(2, 1, 2, true, TestNode.id(2, 1)));
         assertThat(candidate.raft.roleName()).isEqualTo(RoleName.FOLLOWER);
@@ -58,7 +58,7 @@ final class CommitInElectionsTest {
     }
 
     @Test
-    void whoeverIsAskedForAVoteHearsWhatIsCommitted() {
+    void memberLearnsTheCommitIndexFromAPreVoteRequest() {
         TestNode node = member(3, TestNode.members(List.of(1L, 2L), List.of(3L)), 1);
         node.raft.step(new Message.PreVoteRequest(1, 3, 2, TestNode.id(2, 1), TestNode.id(2, 1)));
         assertThat(node.committed()).isEqualTo(2);
@@ -86,7 +86,7 @@ final class CommitInElectionsTest {
     }
 
     @Test
-    void candidatesTellWhatTheyKnow() {
+    void voteRequestCarriesTheLastCommittedEntry() {
         TestNode candidate = TestNode.withLog(1, new HardState(1, 0, 1), new long[]{1, 1}, 1, 2);
         candidate.campaign();
         assertThat(candidate.messages()).containsExactly(new Message.VoteRequest(1, 2, 2,

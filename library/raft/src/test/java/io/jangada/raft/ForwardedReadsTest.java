@@ -32,7 +32,7 @@ final class ForwardedReadsTest {
     }
 
     @Test
-    void anAnswerEndsIt() {
+    void matchingAnswerCompletesTheReadOnce() {
         TestNode follower = followerWithRead();
         var answer = new Message.ReadIndexResponse(2, 1, 1, 7, READ);
         follower.raft.step(new Message.ReadIndexResponse(2, 1, 1, 7, OTHER));
@@ -46,7 +46,7 @@ final class ForwardedReadsTest {
 
     /** A leader with a lower commit index has a different log, so its answer is worthless here. */
     @Test
-    void anAnswerWithLessThanWasCommittedHereIsNone() {
+    void readIsDroppedIfTheAnswerIsBelowTheLocalCommitIndex() {
         TestNode follower = TestNode.of(1, 1, 2, 3);
         follower.raft.step(new Message.AppendRequest(2, 1, 1, EntryId.ZERO,
                 List.of(new Entry(1, 1, EntryType.NORMAL, Bytes.EMPTY)), 1));
@@ -68,21 +68,21 @@ final class ForwardedReadsTest {
     }
 
     @Test
-    void anotherLeaderWillNotAnswer() {
+    void readIsDroppedIfTheLeaderChanges() {
         TestNode follower = followerWithRead();
         follower.raft.step(new Message.Heartbeat(3, 1, 2, 0, 0));
         assertDropped(follower, DropReason.LEADER_CHANGED);
     }
 
     @Test
-    void norWillTheSameOneInALaterTerm() {
+    void readIsDroppedIfTheSameLeaderBeginsALaterTerm() {
         TestNode follower = followerWithRead();
         follower.raft.step(new Message.Heartbeat(2, 1, 5, 0, 0));
         assertDropped(follower, DropReason.LEADER_CHANGED);
     }
 
     @Test
-    void aMemberThatCampaignsWaitsForNobody() {
+    void readIsDroppedIfTheMemberCampaigns() {
         TestNode follower = followerWithRead();
         follower.campaign();
         assertDropped(follower, DropReason.LEADER_CHANGED);
@@ -96,7 +96,7 @@ final class ForwardedReadsTest {
     }
 
     @Test
-    void whatComesBackFromWhoeverWasAskedIsNotTakenAgain() {
+    void readThatIsForwardedBackToItsOriginStaysDropped() {
         TestNetwork network = TestNetwork.of(3);
         network.campaign(2);
         network.raft(1).role().readIndex(1, READ);
@@ -107,7 +107,7 @@ final class ForwardedReadsTest {
     }
 
     @Test
-    void theyAreBounded() {
+    void forwardedReadsAreBounded() {
         TestNode follower = TestNode.of(1, options -> options.pendingReadsMax(1), 1, 2, 3)
                 .follower(1, 2);
         follower.raft.role().readIndex(1, READ);
@@ -117,7 +117,7 @@ final class ForwardedReadsTest {
     }
 
     @Test
-    void whatIsForwardedForOthersIsNotKept() {
+    void followerDoesNotTrackReadsThatItForwardsForOthers() {
         TestNode follower = TestNode.of(1, options -> options.pendingReadsMax(1), 1, 2, 3)
                 .follower(1, 2);
         for (int i = 0; i < 5; i++) {

@@ -38,7 +38,7 @@ class LeadershipTest {
     }
 
     @Test
-    void whateverALeaderSaysRestartsTheTimer() {
+    void heartbeatsAndAppendsRestartTheElectionTimer() {
         for (Message message : new Message[]{
             new Message.Heartbeat(2, 1, 1, 0, 0),
             new Message.AppendRequest(2, 1, 1, EntryId.ZERO, TestNode.entries(1, 1), 0)}) {

@@ -200,7 +200,7 @@ final class LeaseTest {
     }
 
     @Test
-    void whoHeardTheLeaderDoesNotVoteBeforeThePromiseIsOver() {
+    void followerDoesNotVoteBeforeItsPromiseExpires() {
         TestNode follower = follower(0);
         follower.tick(9); // Ticks may come in bursts: they do not count.
         follower.raft.forgetLeader();
@@ -224,7 +224,7 @@ final class LeaseTest {
     }
 
     @Test
-    void norInATermThatItLearnsOfMeanwhile() {
+    void followerKeepsItsPromiseInALaterTerm() {
         TestNode follower = follower(0);
         follower.raft.becomeFollower(5, 0);
         follower.raft.step(voteRequest(5, false));
@@ -240,7 +240,7 @@ final class LeaseTest {
     }
 
     @Test
-    void whoHeardTheLeaderDoesNotCampaignBeforeThePromiseIsOver() {
+    void followerDoesNotCampaignBeforeItsPromiseExpires() {
         TestNode follower = follower(0);
         follower.campaign();
         follower.tick(50);
@@ -251,7 +251,7 @@ final class LeaseTest {
     }
 
     @Test
-    void whoHasJustStartedMayHavePromised() {
+    void startedMemberWaitsOutAPossiblePromiseBeforeItVotes() {
         TestNode node = TestNode.of(2, LeaseTest::leases, 1, 2, 3);
         node.raft.step(voteRequest(2, false));
         assertThat(node.messages()).as("does not know the time").isEmpty();

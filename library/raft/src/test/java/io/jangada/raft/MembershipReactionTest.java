@@ -28,7 +28,7 @@ class MembershipReactionTest {
     @CsvSource({
         "REMOVE_NODE, true, FOLLOWER", "REMOVE_NODE, false, LEADER",
         "ADD_LEARNER_NODE, true, FOLLOWER", "ADD_LEARNER_NODE, false, LEADER"})
-    void whoIsNoVoterAnyMoreStepsDownIfTold(ConfChangeType type, boolean stepDown,
+    void removedOrDemotedLeaderStepsDownIfConfigured(ConfChangeType type, boolean stepDown,
             RoleName role) {
         TestNode leader = leader(stepDown, 1, 2, 3);
         leader.apply(type, 1);

@@ -64,7 +64,7 @@ class MessageCheckTest {
     }
 
     @Test
-    void whatIsWellFormedHasNoFlaw() {
+    void wellFormedMessagesHaveNoFlaw() {
         for (Message message : List.of(new Message.TimeoutNow(2, 1, NUMBER_MAX),
                 new Message.AppendResponse(1, 1, 1, NUMBER_MAX),
                 new Message.Heartbeat(2, 0, 1, NUMBER_MAX, NUMBER_MAX),

@@ -185,7 +185,7 @@ final class SlowStorageTest {
     }
 
     @Test
-    void itCanBeSwitchedOff() {
+    void stalledLeaderStaysIfSteppingDownIsDisabled() {
         RawNode core = leader(config().stepDownOnStalledStorage(false).build());
         core.propose(List.of(Bytes.utf8("x")));
         for (int i = 0; i < 5; i++) {

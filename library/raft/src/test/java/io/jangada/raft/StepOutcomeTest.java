@@ -53,7 +53,7 @@ class StepOutcomeTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsWellFormedIsAccepted(RoleName role) {
+    void everyRoleAcceptsWellFormedMessages(RoleName role) {
         for (Message message : WELL_FORMED) {
             assertThat(node(role).raft.step(message)).as("%s", message)
                     .isEqualTo(StepOutcome.ACCEPTED);
@@ -74,7 +74,7 @@ class StepOutcomeTest {
     }
 
     @Test
-    void whatCannotBeIsMalformed() {
+    void messagesThatContradictTheLocalStateAreMalformed() {
         for (Message message : List.of(new Message.AppendResponse(2, 1, 1, 9),
                 new Message.HeartbeatResponse(2, 1, 1, 9))) {
             assertThat(node(RoleName.LEADER).raft.step(message)).as("%s", message)

@@ -62,7 +62,7 @@ class SuccessionTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2, 3})
-    void itDoesNotMatterWhoHearsItFirst(long first) {
+    void sameSuccessorWinsWhicheverMemberNoticesFirst(long first) {
         TestNetwork network = led(3).silence(1);
 
         gone(network, first);

@@ -30,7 +30,7 @@ final class TransferRequestsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void theEndIsToldWhereItWasAsked(long asked) {
+    void requestingMemberReportsTheResultOnce(long asked) {
         TestNetwork network = ledByOne();
         begin(network, asked, 2);
         assertThat(ends(network, asked)).isEmpty();
@@ -90,7 +90,7 @@ final class TransferRequestsTest {
     }
 
     @Test
-    void refusedOnesHaveNoEnd() {
+    void refusedRequestReportsNoLaterResult() {
         TestNetwork network = ledByOne();
         assertThat(network.raft(1).transferRequests().begin(4))
                 .isEqualTo(new TransferOutcome.Dropped(DropReason.BAD_TRANSFER_TARGET, 1));
@@ -99,7 +99,7 @@ final class TransferRequestsTest {
     }
 
     @Test
-    void theyAreBounded() {
+    void openTransferRequestsAreBounded() {
         TestNode follower = TestNode.of(1, 1, 2, 3);
         follower.raft.step(new Message.Heartbeat(2, 1, 1, 0, 0));
         for (int i = 0; i < TransferRequests.COUNT_MAX; i++) {

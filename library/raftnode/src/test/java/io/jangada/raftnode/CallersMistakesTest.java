@@ -170,7 +170,7 @@ class CallersMistakesTest {
     }
 
     @Test
-    void whoListensNowhereStartsNoGroupWithOthers() throws Exception {
+    void hostThatDoesNotListenRefusesAGroupWithPeers() throws Exception {
         List<Member> two = List.of(ALONE.getFirst(), Member.of(2, "127.0.0.1:1"));
         GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, two).build();
 
@@ -185,7 +185,7 @@ class CallersMistakesTest {
      * options.
      */
     @Test
-    void whatTheCoreWouldRefuseIsRefusedAtOnce() throws IOException {
+    void valuesAboveTheCoresLimitsAreRefusedAtOnce() throws IOException {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GroupConfig.builder(1, GroupStart.NEW, ALONE)
                         .electionTimeoutTicks((1 << 20) + 1).build())

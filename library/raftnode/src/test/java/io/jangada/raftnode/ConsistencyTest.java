@@ -73,7 +73,7 @@ class ConsistencyTest {
     }
 
     @Test
-    void whatAQueryThrowsEndsItsFutureAndNothingElse() throws Exception {
+    void queryThatThrowsFailsOnlyItsOwnFuture() throws Exception {
         Cluster cluster = Cluster.of(1);
         cluster.propose(cluster.awaitLeader(), "a");
         CompletableFuture<QueryResult<String>> asked = cluster.node(1).read(

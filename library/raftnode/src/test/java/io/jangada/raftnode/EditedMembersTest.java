@@ -39,7 +39,7 @@ class EditedMembersTest {
     }
 
     @Test
-    void whoFindsThatTheGroupHasBegunDoesNotBeginItAnewAndCanJoinIt() throws IOException {
+    void newMembersStopIfTheGroupHasBegunAndCanThenJoinIt() throws IOException {
         for (long id = 1; id <= 3; id++) {
             start(id, 3);
         }
@@ -60,7 +60,7 @@ class EditedMembersTest {
     }
 
     @Test
-    void whoComesLaterSaysThatThereAreTwoGroups() throws IOException {
+    void originalMemberThatStartsLastLogsThatThereAreTwoGroups() throws IOException {
         start(2, 3);
         start(3, 3);
         cluster.propose(cluster.awaitLeader(), "another");

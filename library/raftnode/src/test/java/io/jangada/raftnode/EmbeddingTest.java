@@ -48,7 +48,7 @@ class EmbeddingTest {
     }
 
     @Test
-    void whatIsForTheHostsOwnNetworkIsRefusedWithAnother(@TempDir Path directory) {
+    void tcpOptionsAreRefusedWithACustomNetwork(@TempDir Path directory) {
         Network other = new LoopbackHub().join(1, Runnable::run);
         RaftHostBuilder rate = RaftHost.builder(7, 1, directory).network(other)
                 .snapshotBytesPerSecondMax(1 << 20);

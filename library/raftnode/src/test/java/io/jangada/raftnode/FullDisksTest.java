@@ -121,7 +121,7 @@ class FullDisksTest {
     }
 
     @Test
-    void whereTwoDisksAreFullNothingIsProposedAndNobodyHandsOver() {
+    void withTwoFullDisksTheLeaderStaysAndRefusesCommands() {
         fill(leader);
         fill(second);
         List<DropReason> refusals = write(third, WRITES / 2);

@@ -117,7 +117,7 @@ class GroupLimitsTest {
     }
 
     @Test
-    void whatAStateMachineLeavesOfABatchComesAgain() throws IOException {
+    void stateMachineGetsTheUnappliedRestOfABatchAgain() throws IOException {
         Cluster cluster = cluster(100, 1_000);
         long leader = cluster.awaitLeader();
         cluster.journal(leader).takeAtMost(3);

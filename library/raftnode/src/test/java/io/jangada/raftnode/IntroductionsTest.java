@@ -148,7 +148,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void itAsksUntilItIsAnswered() {
+    void memberAsksUntilItGetsAnAnswer() {
         assertThat(listener.messages).isNotEmpty().allSatisfy(message -> assertThat(message)
                 .isInstanceOfSatisfying(Introduction.class,
                         introduction -> assertThat(introduction.report().asks().named())
@@ -169,7 +169,7 @@ class IntroductionsTest {
      * acknowledgements too early.
      */
     @Test
-    void itAsksWhoHasAnsweredTooUntilAMajorityHas() throws Exception {
+    void memberKeepsAskingAllPeersUntilAMajorityHasAnswered() throws Exception {
         Cluster five = new Cluster(5, builder -> builder);
         Network[] peers = new Network[2];
         Listener[] heard = {new Listener(), new Listener()};
@@ -237,7 +237,7 @@ class IntroductionsTest {
      * keep its record of the longer log, because that record proves the loss.
      */
     @Test
-    void whatWasWrittenDownOfAPeersLogsStaysWhileThePeerAsks() throws Exception {
+    void recordOfAPeersLogIsKeptWhileThePeerAsks() throws Exception {
         EntryId said = new EntryId(3, 50);
         introduce(FIRST, GroupSet.NONE, said);
         run(Duration.ofSeconds(11));
@@ -282,7 +282,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void whoHasNoPlaceInTheRecordCostsNoWrites() throws Exception {
+    void peerThatDoesNotFitIntoTheRecordCausesNoWrites() throws Exception {
         introducePeers(cluster, 1, 100, MemberRecord.PEERS_MAX);
         AtomicInteger forces = new AtomicInteger();
         cluster.disk(1).beforeForces(forces::incrementAndGet);
@@ -293,7 +293,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void whoHasLeftMakesRoomInTheRecord() throws Exception {
+    void removedPeerMakesRoomInTheRecord() throws Exception {
         Cluster three = Cluster.of(3, builder -> builder);
         long leader = three.awaitLeader();
         Listener last = introducePeers(three, leader, 100, MemberRecord.PEERS_MAX - 2);
@@ -307,7 +307,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void aCopyIsToldAsLongAsTheOriginalIsHeard() {
+    void copyLearnsWhetherTheOriginalIsStillAlive() {
         ask(FIRST, Run.NONE);
         RecoveryAnswer atOnce = ask(COPY, Run.NONE);
         assertThat(atOnce.known()).isEqualTo(FIRST);
@@ -319,7 +319,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void whoIsTheSecondProcessOfAMemberStops() {
+    void secondProcessOfAMemberStops() {
         for (int i = 0; i < 10; i++) {
             answer(COPY, true);
         }

@@ -61,7 +61,7 @@ class LateAcknowledgementTest {
      * next.
      */
     @Test
-    void makesNothingDurableThatWasWrittenAgain() throws Exception {
+    void earlierForceDoesNotAcknowledgeARewrittenEntry() throws Exception {
         cluster.metrics(1, new RaftMetrics() {
             @Override
             public void walForced(Duration duration) {

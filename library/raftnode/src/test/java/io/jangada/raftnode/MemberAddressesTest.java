@@ -33,7 +33,7 @@ class MemberAddressesTest {
     }
 
     @Test
-    void whatIsNoListOfAddressesIsNone() {
+    void malformedBytesDecodeToNoAddresses() {
         Bytes encoded = MemberAddresses.encode(List.of(FOURTH));
         assertThat(MemberAddresses.decode(Bytes.utf8("a context of the caller's own"))).isEmpty();
         for (int length = 0; length < encoded.size(); length++) {
@@ -119,7 +119,7 @@ class MemberAddressesTest {
     }
 
     @Test
-    void whoJoinsLearnsTheAddressesOfAllWithItsSnapshot() throws Exception {
+    void joiningMemberLearnsAllAddressesFromItsSnapshot() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(5).catchUpEntries(0));
         long leader = cluster.awaitLeader();
         cluster.start(4, GroupStart.JOIN);

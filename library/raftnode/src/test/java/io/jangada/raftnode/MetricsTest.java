@@ -54,7 +54,7 @@ class MetricsTest {
     }
 
     @Test
-    void figuresAreToldOfForcesLeadersAndSnapshots() throws Exception {
+    void metricsReportForcesLeadersAndSnapshots() throws Exception {
         Cluster cluster = new Cluster(1, group -> group.snapshotCount(10).catchUpEntries(0));
         Told told = cluster.metrics(1, new Told());
         cluster.start(1, GroupStart.NEW);
@@ -69,7 +69,7 @@ class MetricsTest {
     }
 
     @Test
-    void howAProposalEndedIsToldWithItsLatency() throws Exception {
+    void metricsReportEachProposalsResultAndLatency() throws Exception {
         Cluster cluster = new Cluster(3, group -> group);
         Told told = cluster.metrics(1, new Told());
         for (long id = 1; id <= 3; id++) {
@@ -102,7 +102,7 @@ class MetricsTest {
     }
 
     @Test
-    void figuresThatFailAreNotWorthAMember() throws Exception {
+    void failingMetricsDoNotStopTheMember() throws Exception {
         Cluster cluster = new Cluster(1, group -> group);
         cluster.metrics(1, new RaftMetrics() {
             @Override

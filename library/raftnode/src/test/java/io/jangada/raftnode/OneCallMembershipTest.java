@@ -117,7 +117,7 @@ class OneCallMembershipTest {
      * it.
      */
     @Test
-    void oneAfterTheOtherIsAdded() throws Exception {
+    void twoVotersAreAddedOneAfterTheOther() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         cluster.propose(leader, "a");
@@ -130,7 +130,7 @@ class OneCallMembershipTest {
     }
 
     @Test
-    void whoDoesNotCatchUpStaysALearner() throws Exception {
+    void memberThatDoesNotCatchUpStaysALearner() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         CompletableFuture<ChangeResult> asked = membership(cluster, leader)
@@ -240,7 +240,7 @@ class OneCallMembershipTest {
     }
 
     @Test
-    void whatWouldLoseTheQuorumIsRefused() throws Exception {
+    void removalThatWouldLoseTheQuorumIsRefused() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long dead = follower(cluster, leader);

@@ -110,7 +110,7 @@ class OutboxTest {
      * a leader.
      */
     @Test
-    void whoIsRemovedIsToldAtOnce() {
+    void removedFollowerGetsItsCommitNoticeAtOnce() {
         beginBurst();
         long begun = cluster.loops.clock().nanos();
         assertThat(cluster.result(cluster.node(leader).membership().remove(follower)))

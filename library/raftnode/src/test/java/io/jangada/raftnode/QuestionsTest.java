@@ -46,7 +46,7 @@ class QuestionsTest {
     }
 
     @Test
-    void whatIsNotAnsweredIsUnknownInTheEnd() {
+    void unansweredQuestionTimesOutAsUnknown() {
         CompletableFuture<AskResult> asked = ask();
         cluster.loops.runFor(PATIENCE.dividedBy(2));
         assertThat(asked).isNotDone();
@@ -60,7 +60,7 @@ class QuestionsTest {
     }
 
     @Test
-    void soManyQuestionsAreOpenAndNoMore() {
+    void questionsBeyondTheLimitAreRefused() {
         for (int i = 0; i < Questions.OPEN_MAX; i++) {
             assertThat(ask()).isNotDone();
         }
@@ -75,7 +75,7 @@ class QuestionsTest {
     }
 
     @Test
-    void whoStopsWaitsForNoAnswer() {
+    void closingTheHostEndsItsOpenQuestions() {
         CompletableFuture<AskResult> asked = ask();
         var unusedEnd = host(1).closeAsync();
         assertThat(cluster.loops.runUntil(asked::isDone, PATIENCE.dividedBy(2))).isTrue();
@@ -106,7 +106,7 @@ class QuestionsTest {
 
     /** The network still works after the questions are closed. */
     @Test
-    void whoStopsAsksNothingMore() {
+    void questionsAreRefusedAfterClosing() {
         Questions questions = new Questions(cluster.peers(1),
                 cluster.loops.loop("timer", thrown -> {
                     throw new AssertionError(thrown);

@@ -82,7 +82,7 @@ class RaftNodeTest {
 
     /** If such an entry reached the log, it would stop every member that applies it. */
     @Test
-    void whatNobodyCouldApplyIsNotTakenFromAPeer() throws Exception {
+    void forwardedProposalOfAnUnknownFormatIsDropped() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         ConfChange change = new ConfChange.V1(0,
@@ -203,7 +203,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void aSnapshotForWhichThereIsNoRoomTakesNone() throws Exception {
+    void snapshotThatDoesNotFitLeavesNoFile() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(5));
         long leader = cluster.awaitLeader();
         long away = leader % 3 + 1;
@@ -223,7 +223,7 @@ class RaftNodeTest {
 
     /** The machine needs its present state until it has the new one. */
     @Test
-    void aSnapshotWhoseStateHasNoRoomBesideThePresentOneTakesNone() throws Exception {
+    void snapshotIsRefusedUntilItsStateFitsBesideThePresentOne() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(5));
         long leader = cluster.awaitLeader();
         long away = leader % 3 + 1;
@@ -359,7 +359,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whatMayHaveBeenAppendedEndsAsUnknown() throws Exception {
+    void proposalThatMayHaveBeenAppendedEndsAsUnknown() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         cluster.hub.isolate(leader);
@@ -372,7 +372,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whatCouldNotBeForwardedIsRefusedAtOnce() throws Exception {
+    void proposalThatCannotBeForwardedIsRefusedAtOnce() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
@@ -398,7 +398,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whatWaitedForALeaderInVainIsRefused() throws Exception {
+    void proposalThatTimesOutWithoutALeaderIsRefused() throws Exception {
         Cluster cluster = new Cluster(3, group -> group);
         cluster.start(1, GroupStart.NEW);
         CompletableFuture<ProposalResult<Integer>> open = cluster.node(1)

@@ -244,7 +244,7 @@ class RejoinTest {
      * The two remaining members must elect a leader, although they have different configurations.
      */
     @Test
-    void aMemberThatWasAwayWhileOthersWereReplacedVotesForThose() throws IOException {
+    void memberThatMissedAReplacementHelpsToElectALeader() throws IOException {
         Cluster cluster = cluster();
         long away = follower(cluster);
         long dead = cluster.running.keySet().stream()
@@ -303,7 +303,7 @@ class RejoinTest {
     }
 
     @Test
-    void aMemberThatBeganAloneAbstainsAsLongAsSomebodyKnowsBetter() throws IOException {
+    void wipedMemberThatBeganAloneAbstainsWhileAPeerKnowsItsEarlierRun() throws IOException {
         Cluster cluster = grown(2, true);
         cluster.crash(1);
         List<Long> removed = removals(cluster);
@@ -355,7 +355,7 @@ class RejoinTest {
 
     /** All members start from backups that were taken one after the other, while clients wrote. */
     @Test
-    void whereNobodyCanBeElectedAnyMoreTheLogSaysSo() throws IOException {
+    void membersLogThatNoLeaderCanBeElected() throws IOException {
         Cluster cluster = cluster();
         Map<Long, MemoryDisk> copies = new TreeMap<>();
         for (long id = 1; id <= 3; id++) {
@@ -571,7 +571,7 @@ class RejoinTest {
      * also after a restart.
      */
     @Test
-    void whoHearsOfALossAgainThatWasMadeGoodHasNotLostAnything() throws IOException {
+    void recoveredMemberIgnoresALateReportOfItsLoss() throws IOException {
         Cluster cluster = Cluster.of(5);
         long leader = cluster.awaitLeader();
         long wiped = leader % 5 + 1;
@@ -633,7 +633,7 @@ class RejoinTest {
      * run after their restart.
      */
     @Test
-    void aCopyOfTheSameRunIsFoundOutByThoseWhoWereStartedSince() throws IOException {
+    void restartedPeersDetectAnOlderCopyOfTheSameRun() throws IOException {
         Cluster cluster = cluster();
         long restored = follower(cluster);
         MemoryDisk old = cluster.disk(restored).copy();
@@ -702,7 +702,7 @@ class RejoinTest {
      * not count. So the leader may remove the other voter only after the recovery.
      */
     @Test
-    void whoHasForgottenSomethingCountsForNoQuorumThatIsToCome() throws IOException {
+    void memberThatLostDataDoesNotCountForTheQuorumAfterARemoval() throws IOException {
         Cluster cluster = cluster();
         long leader = cluster.awaitLeader();
         long wiped = follower(cluster);
@@ -777,7 +777,7 @@ class RejoinTest {
     }
 
     @Test
-    void theDamagedLogOfWhoeverIsLeftIsNotSetAside() throws IOException {
+    void theDamagedLogOfTheLastRemainingVoterIsNotSetAside() throws IOException {
         Cluster cluster = Cluster.of(2);
         long left = cluster.awaitLeader();
         propose(cluster, "first", 20);
@@ -916,7 +916,7 @@ class RejoinTest {
      * answered.
      */
     @Test
-    void whoAnswersAMemberKnowsItsRunWhateverCrashesThen() throws IOException {
+    void peerStoresAMembersRunBeforeItAnswers() throws IOException {
         Cluster cluster = new Cluster(2, builder -> builder);
         cluster.stalls.forcesTake(2, Duration.ofSeconds(1));
         cluster.overhears = message -> {
@@ -942,7 +942,7 @@ class RejoinTest {
      * for member 2, which proves the loss.
      */
     @Test
-    void whoIsHeardAndKnowsAnotherRunIsWaitedFor() throws IOException {
+    void wipedMemberWaitsForAPeerThatKnowsItsEarlierRun() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
         cluster.hub.cut(1, 3);
         for (long id = 1; id <= 3; id++) {
@@ -967,7 +967,7 @@ class RejoinTest {
      * vote.
      */
     @Test
-    void whatMayBeReplacedIsNotClaimed() throws Exception {
+    void uncommittedEntriesAreNotReportedAsDurable() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         cluster.propose(leader, "a");

@@ -58,7 +58,7 @@ class RemovedMembersTest {
      * a leader for ever.
      */
     @Test
-    void itHearsSoFromMembersThatWereRestartedSince() throws Exception {
+    void memberLearnsOfItsRemovalFromRestartedPeers() throws Exception {
         Cluster cluster = Cluster.of(3,
                 builder -> builder.snapshotCount(10).catchUpEntries(1));
         long leader = cluster.awaitLeader();
@@ -88,7 +88,7 @@ class RemovedMembersTest {
     }
 
     @Test
-    void itHearsSoFromMembersWithWhomItSharesAnotherGroup() throws Exception {
+    void memberLearnsOfItsRemovalFromPeersThatShareAnotherGroup() throws Exception {
         Cluster cluster = Cluster.of(3);
         for (long id = 1; id <= 3; id++) {
             cluster.startGroup(id, 2, GroupStart.NEW);
@@ -113,7 +113,7 @@ class RemovedMembersTest {
 
     /** This happens when a shard moves to another host and back. */
     @Test
-    void itComesBackToAGroupThatItHasDiscarded() throws Exception {
+    void removedMemberRejoinsAGroupThatItHasDiscarded() throws Exception {
         Cluster cluster = Cluster.of(3);
         Map<Long, RaftNode<Integer>> nodes = new TreeMap<>();
         for (long id = 1; id <= 3; id++) {

@@ -82,7 +82,7 @@ class SessionStateMachineTest {
     }
 
     @Test
-    void whatTheClientHasIsForgottenAndNotAppliedAgain() {
+    void confirmedCallIsForgottenAndNotAppliedAgain() {
         long session = open(0);
         apply(call(session, 1, 1, 0, "a"));
         apply(call(session, 2, 2, 0, "b"));
@@ -187,7 +187,7 @@ class SessionStateMachineTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void howEntriesAreBatchedMakesNoDifference(long seed) throws IOException {
+    void batchingChangesNeitherResultsNorState(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         List<Command> log = new ArrayList<>();
         for (int i = 2; i < 500; i++) {

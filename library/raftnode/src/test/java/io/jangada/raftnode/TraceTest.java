@@ -95,7 +95,7 @@ class TraceTest {
     }
 
     @Test
-    void whatTheLeaderDidForTheReadOfAFollowerIsKnownByItsNumber() {
+    void leaderTracesAFollowersReadByItsNumber() {
         long since = now();
         ReadResult.Ready read = (ReadResult.Ready) cluster
                 .result(cluster.node(follower).readIndex());

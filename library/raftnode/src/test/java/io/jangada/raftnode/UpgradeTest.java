@@ -41,7 +41,7 @@ class UpgradeTest {
     }
 
     @Test
-    void whatIsNewMayBeUsedOnceAllKnowItAndNotWhileOneHasGoneBack() throws Exception {
+    void lowestVersionFollowsUpgradesAndDowngrades() throws Exception {
         Cluster cluster = Cluster.of(3);
         cluster.awaitLeader();
         restart(cluster, 1, 2);

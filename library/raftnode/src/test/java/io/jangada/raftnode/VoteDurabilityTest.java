@@ -77,7 +77,7 @@ class VoteDurabilityTest {
      * the same term twice, with different entries.
      */
     @Test
-    void whoAsksForVotesFindsItsOwnAfterACrash() throws IOException {
+    void candidatesOwnVoteIsDurableBeforeItAsksForVotes() throws IOException {
         Cluster cluster = Cluster.of(3);
         List<Boolean> known = new ArrayList<>();
         cluster.overhears = message -> {

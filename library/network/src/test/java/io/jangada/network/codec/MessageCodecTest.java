@@ -58,7 +58,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void whatIsEncodedIsDecoded(Message message) throws MalformedMessageException {
+    void messageSurvivesEncodingAndDecoding(Message message) throws MalformedMessageException {
         byte[] bytes = encode(message);
 
         assertThat(bytes).hasSize((int) MessageCodec.encodedBytes(message));
@@ -98,7 +98,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 10, 11, 12, 19, 20, 21, 22, 23, 24, 127})
-    void whatOnlyAMemberMayTellItselfIsRefused(int type) {
+    void localMessageTypesAreRefused(int type) {
         refused("08" + HexFormat.of().toHexDigits((byte) type) + "1002 1801 2003", "type");
     }
 

@@ -26,7 +26,7 @@ class BodyInflaterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void whatIsDeflatedIsInflated(long seed) throws ProtocolException {
+    void inflatingRestoresADeflatedBody(long seed) throws ProtocolException {
         var random = new Random(seed);
         for (int run = 0; run < 200; run++) {
             ByteBuffer body = compressible(random, 1024 + random.nextInt(100_000));
@@ -37,7 +37,7 @@ class BodyInflaterTest {
     }
 
     @Test
-    void whatDoesNotGetSmallerIsLeftAsItIs() {
+    void smallOrIncompressibleBodyIsNotDeflated() {
         byte[] random = new byte[10_000];
         new Random(1).nextBytes(random);
 

@@ -11,7 +11,7 @@ class PaceTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     @Test
-    void whoeverComesTooEarlyWaitsForAllBefore() {
+    void senderWaitsForAllEarlierReservations() {
         var pace = new Pace(1_000);
         long now = -5 * SECOND;
 
@@ -23,7 +23,7 @@ class PaceTest {
     }
 
     @Test
-    void timeThatNobodyTookIsNotMadeUpFor() {
+    void unusedTimeIsNotSavedForLater() {
         var pace = new Pace(1_000);
         assertThat(pace.reserve(0, 1_000)).isZero();
 

@@ -90,7 +90,7 @@ class PeerQueueTest {
     }
 
     @Test
-    void whatKeepsOrMakesALeaderIsUrgentAndSmall() {
+    void heartbeatsAndElectionMessagesAreUrgentAndSmall() {
         var urgent = Samples.messages().stream().filter(PeerQueue::isUrgent).toList();
 
         assertThat(urgent.stream().<Class<?>>map(Message::getClass).distinct())

@@ -44,7 +44,7 @@ class TcpCompressionTest {
     }
 
     @Test
-    void whatBothWantIsDoneAndOrderStays() throws Exception {
+    void messagesAreCompressedInOrderIfBothEndsAgree() throws Exception {
         Member one = members.start(1, DEFLATE);
         Member two = members.start(2, DEFLATE);
         Members.introduce(1, one, 2, two);
@@ -123,7 +123,7 @@ class TcpCompressionTest {
     }
 
     @Test
-    void whatOnlyOneWantsIsNotDone() throws Exception {
+    void nothingIsCompressedIfOnlyOneEndWantsIt() throws Exception {
         Member one = members.start(1, DEFLATE);
         Member two = members.start(2, TcpOptions.PLAIN);
         Members.introduce(1, one, 2, two);

@@ -56,7 +56,7 @@ class TcpHandshakeTest {
 
     /** The lock is held while a second address is bound, which waits for the event loop. */
     @Test
-    void aHandshakeWaitsForNobodyWhoChangesTheMembership() throws Exception {
+    void handshakeDoesNotWaitForTheNetworksLock() throws Exception {
         Member one = members.start(1);
         synchronized (one.network()) {
             try (RawPeer peer = RawPeer.connect(one.address()).handshake(HELLO)) {
@@ -68,7 +68,7 @@ class TcpHandshakeTest {
 
     /** A later release also speaks this protocol, and has more fields in its HELLO. */
     @Test
-    void whoSpeaksALaterProtocolTooIsTaken() throws Exception {
+    void peerThatAlsoSpeaksALaterProtocolIsAccepted() throws Exception {
         Member one = members.start(1);
         ByteBuffer hello = HELLO.encoded().putShort(6, (short) 3);
         ByteBuffer longer = ByteBuffer.allocate(hello.remaining() + 9).put(hello).rewind();
@@ -81,7 +81,7 @@ class TcpHandshakeTest {
     }
 
     @Test
-    void whoSpeaksOnlyLaterProtocolsIsRefused() throws Exception {
+    void peerThatSpeaksOnlyLaterProtocolsIsRefused() throws Exception {
         Member one = members.start(1);
         ByteBuffer hello = HELLO.encoded().putShort(4, (short) 2).putShort(6, (short) 3);
         try (RawPeer peer = RawPeer.connect(one.address())) {
@@ -135,7 +135,7 @@ class TcpHandshakeTest {
     }
 
     @Test
-    void whoeverSaysNothingIsClosed() throws Exception {
+    void silentConnectionIsClosed() throws Exception {
         Member one = members.start(1,
                 Members.LIMITS
                         .withTimes(new TcpLimits.Times(60_000, 50, 60_000, 20, 1_000, 60_000)));
@@ -145,7 +145,7 @@ class TcpHandshakeTest {
     }
 
     @Test
-    void whoeverSpeaksAnotherProtocolIsClosed() throws Exception {
+    void connectionWithAnotherProtocolIsClosed() throws Exception {
         Member one = members.start(1);
         try (RawPeer browser = RawPeer.connect(one.address())) {
             browser.send("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -199,7 +199,7 @@ class TcpHandshakeTest {
     }
 
     @Test
-    void whatIsOutOfPlaceClosesTheConnection() throws Exception {
+    void unexpectedFrameClosesTheConnection() throws Exception {
         Member one = members.start(1);
         for (FrameKind kind : List.of(FrameKind.HELLO, FrameKind.PONG, FrameKind.SNAPSHOT_PART)) {
             try (RawPeer peer = RawPeer.connect(one.address()).handshake(HELLO)) {
@@ -280,7 +280,7 @@ class TcpHandshakeTest {
     }
 
     @Test
-    void whoWasRemovedHearsOfItAtEachAttempt() throws Exception {
+    void removedMemberLearnsOfItsRemovalAtEachAttempt() throws Exception {
         Member one = members.start(1);
         Member two = members.start(2);
         one.network().removePeer(2);

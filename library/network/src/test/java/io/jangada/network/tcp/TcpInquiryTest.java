@@ -36,7 +36,7 @@ class TcpInquiryTest {
     }
 
     @Test
-    void whereNothingIsKnownOrNobodyListensThereIsAReason() throws Exception {
+    void unknownGroupAndClosedPortFailWithTheReason() throws Exception {
         Member one = members.start(1);
         HostPort gone = one.address();
         assertThatThrownBy(() -> ask(gone, 3)).hasMessageContaining("group 3 is not here");

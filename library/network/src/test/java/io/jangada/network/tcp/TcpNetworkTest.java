@@ -414,7 +414,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void whatABusyMemberRefusesIsCounted() throws Exception {
+    void busyMemberCountsTheMessagesThatItRefuses() throws Exception {
         Member one = members.start(1);
         Member two = members.start(2);
         Members.introduce(1, one, 2, two);
@@ -433,7 +433,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void whatCameBeforeThePeerWasAddedGoesOnCountedForIt() throws Exception {
+    void messagesAreCountedForAPeerThatConnectedBeforeItWasAdded() throws Exception {
         Member one = members.start(1);
         Member two = members.start(2);
         one.network().addPeer(Members.peer(2, two.address()));

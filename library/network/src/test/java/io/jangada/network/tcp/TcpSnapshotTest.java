@@ -78,7 +78,7 @@ class TcpSnapshotTest {
     }
 
     @Test
-    void whoeverRefusesItIsHeard() throws Exception {
+    void senderLearnsThatItsOfferWasRefused() throws Exception {
         two.heard().wantsNone = true;
         var source = new MemorySource(1000, Long.MAX_VALUE);
 
@@ -87,7 +87,7 @@ class TcpSnapshotTest {
     }
 
     @Test
-    void whoeverRejectsItAtTheEndIsHeard() throws Exception {
+    void senderLearnsThatTheCompleteSnapshotWasRejected() throws Exception {
         two.heard().rejects = true;
 
         assertThat(await(send(new MemorySource(1000, Long.MAX_VALUE)))).isFalse();

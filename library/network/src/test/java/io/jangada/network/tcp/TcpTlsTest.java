@@ -133,7 +133,7 @@ class TcpTlsTest {
     }
 
     @Test
-    void whoeverHasNoPlaceIsRefusedWithTheReasonAndHarmsNoOther()
+    void untrustedPeerIsRefusedWithTheReasonAndOthersStayConnected()
             throws Exception {
         var stranger = new TestAuthority(directory, "stranger");
         Member one = members.start(1, options(authority.mutual("one", HOST)));
@@ -157,7 +157,7 @@ class TcpTlsTest {
     }
 
     @Test
-    void whoeverDialsWithoutACertificateIsRefused() throws Exception {
+    void dialerWithoutACertificateIsRefused() throws Exception {
         Member one = members.start(1, options(authority.mutual("one", HOST)));
         PeerTls two = authority.mutual("two", HOST);
         Member none = members.start(2, options(new PeerTls(two.certificateFile(), two.keyFile(),

@@ -17,7 +17,7 @@ final class AtMostTest {
     private final List<Integer> done = new ArrayList<>();
 
     @Test
-    void whatIsBeyondTheBoundWaitsForAThreadThatIsThere() {
+    void tasksBeyondTheLimitWaitForARunningThread() {
         Executor two = new AtMost(2, threads::add);
         for (int i = 0; i < 5; i++) {
             int task = i;
@@ -32,7 +32,7 @@ final class AtMostTest {
     }
 
     @Test
-    void whatIsRejectedIsNotKept() {
+    void rejectedTaskIsNotQueued() {
         Executor one = new AtMost(1, task -> {
             throw new RejectedExecutionException();
         });

@@ -107,7 +107,7 @@ class TlsOptionsTest {
     }
 
     @Test
-    void aListThatIsNoneIsNamed() throws Exception {
+    void errorNamesAMissingOrInvalidRevocationList() throws Exception {
         Path garbage = Files.writeString(directory.resolve("garbage.crl"), "garbage");
         Path missing = directory.resolve("nowhere.crl");
         for (Path file : List.of(garbage, missing)) {

@@ -303,7 +303,7 @@ final class NodeTest {
     }
 
     @Test
-    void whatComesWhileTheLoopRunsIsAnsweredByAStopToo() {
+    void stopAlsoAnswersRequestsThatArriveWhileTheLoopRuns() {
         Node node = node(NodeLimits.DEFAULT, true);
         var late = new ArrayList<CompletableFuture<?>>();
         node.propose(Bytes.utf8("held"), outcomes::add);

@@ -111,7 +111,7 @@ final class PackedLogTest {
     }
 
     @Test
-    void whatIsPackedIsNotReplaced() {
+    void packedEntriesCannotBeReplaced() {
         MemoryStorage storage = full(10_000, 100);
         storage.pack(10_000);
         assertThatThrownBy(() -> storage.append(
@@ -120,7 +120,7 @@ final class PackedLogTest {
     }
 
     @Test
-    void whatIsNotCommittedIsNotPacked() throws Exception {
+    void uncommittedEntriesAreNotPacked() throws Exception {
         MemoryStorage storage = full(10_000, 100);
         storage.pack(500);
         storage.append(List.of(new Entry(2, 501, EntryType.NORMAL, Bytes.EMPTY)));
@@ -129,7 +129,7 @@ final class PackedLogTest {
     }
 
     @Test
-    void saysWhereTheOldestOfSoManyBytesAre() {
+    void findsTheIndexBeforeTheNewestEntriesOfAGivenSize() {
         MemoryStorage storage = full(10_000, 100);
         storage.pack(10_000);
         long before = storage.indexBefore(500_000);

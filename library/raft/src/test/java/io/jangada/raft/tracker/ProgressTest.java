@@ -95,7 +95,7 @@ final class ProgressTest {
 
     @Test
     @DisplayName("a member that denies what it had is asked again at once only once, then at the next tick")
-    void deniesWhatItHad() {
+    void peerThatRejectsItsMatchIndexTwiceIsPaused() {
         Progress progress = progress(5, 6, 8);
         assertThat(progress.maybeDecreaseTo(5, 1)).isTrue();
         assertThat(progress.isPaused()).isFalse();

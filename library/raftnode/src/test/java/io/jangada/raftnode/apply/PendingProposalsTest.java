@@ -28,7 +28,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void eachEndsAtItsOwnDeadline() {
+    void eachProposalEndsAtItsOwnDeadline() {
         var first = new Waiting(1, 10);
         pending.expire(1);
         var second = new Waiting(2, 11);
@@ -49,7 +49,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void whatComesAfterAllHaveEndedEndsToo() {
+    void proposalAddedAfterAllOthersExpiredTimesOutToo() {
         assertThat(new Waiting(1, 10).future).isNotDone();
         pending.expire(10);
         var later = new Waiting(2, 20);
@@ -61,7 +61,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void whatTheCoreDropsIsRefused() {
+    void proposalThatTheCoreDropsIsRefused() {
         var dropped = new Waiting(1, 10);
         dropped.proposal.proposed(new ProposeOutcome.Dropped(DropReason.UNCOMMITTED_LIMIT, 1));
         assertThat(dropped.future.join()).isInstanceOf(ProposalResult.Refused.class);

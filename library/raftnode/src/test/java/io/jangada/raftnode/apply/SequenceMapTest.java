@@ -16,7 +16,7 @@ final class SequenceMapTest {
     private final SequenceMap<One> map = new SequenceMap<>();
 
     @Test
-    void eachIsTakenOnce() {
+    void valueCanBeRemovedOnlyOnce() {
         map.add(new One(7));
         assertThat(map.get(7)).isEqualTo(new One(7));
         assertThat(map.get(7 + SequenceMap.PLACES)).isNull();
@@ -27,7 +27,7 @@ final class SequenceMapTest {
     }
 
     @Test
-    void oneThatStaysDoesNotKeepOthersOut() {
+    void valuesWithTheSamePlaceInTheRingAreAllKept() {
         long turn = SequenceMap.PLACES;
         for (long sequence : List.of(-1L, turn - 1, 2 * turn - 1)) {
             map.add(new One(sequence));
@@ -45,7 +45,7 @@ final class SequenceMapTest {
 
     /** Two threads race to remove each value, as an answer and a timeout do. */
     @Test
-    void oneOfTwoTakers() {
+    void onlyOneOfTwoThreadsRemovesAValue() {
         long all = 4L * SequenceMap.PLACES;
         var taken = new AtomicLong();
         CompletableFuture<?>[] takers = IntStream.range(0, 2)

@@ -135,7 +135,7 @@ class ThreadEventLoopTest {
     }
 
     @Test
-    void whatIsTooMuchForTheCallerGoesToTheLoop() {
+    void tasksBeyondTheInPlaceLimitStillRun() {
         var done = new CountDownLatch(100);
         untilInPlace(() -> {
             for (int i = 0; i < 100; i++) {

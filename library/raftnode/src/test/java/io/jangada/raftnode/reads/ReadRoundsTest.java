@@ -137,7 +137,7 @@ class ReadRoundsTest {
 
     /** The leader is silent, and no other member has replaced it. */
     @Test
-    void whatTheLeaderDoesNotAnswerIsRefusedSo() {
+    void unansweredReadIsRefusedWithNoAnswer() {
         CompletableFuture<ReadResult> read = new CompletableFuture<>();
         begin(read, true);
         run();
@@ -147,7 +147,7 @@ class ReadRoundsTest {
 
     /** The apply loop is stuck. */
     @Test
-    void whatIsConfirmedAndNotYetAppliedCounts() {
+    void confirmedReadsCountTowardsTheLimitWhileTheyWait() {
         List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
         for (int i = 0; i < READS_MAX; i++) {
             reads.add(new CompletableFuture<>());

@@ -48,7 +48,7 @@ class AcknowledgementsTest {
     }
 
     @Test
-    void whatAVoterConfirmsDoesNotCountUntilItKnowsThatItHasForgottenNothing() {
+    void votersAcknowledgementsCountOnlyOnceItHasRuledOutALoss() {
         Message heartbeat = new Message.HeartbeatResponse(2, 1, 5, 3);
         assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS)).isFalse();
         assertThat(acknowledgements.counts(heartbeat, ASKS)).isFalse();
@@ -60,7 +60,7 @@ class AcknowledgementsTest {
     }
 
     @Test
-    void whatALearnerConfirmsCountsAndSoItDoesAfterThePromotion() {
+    void learnersAcknowledgementsCountBeforeAndAfterItsPromotion() {
         standing.confState(100, new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(),
                 false));
         assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isTrue();

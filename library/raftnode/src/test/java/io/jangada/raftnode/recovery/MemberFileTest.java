@@ -36,7 +36,7 @@ class MemberFileTest {
     }
 
     @Test
-    void whatChangesOnAFullDiskIsDurableOnceThereIsRoom() throws IOException {
+    void updatesOnAFullDiskBecomeDurableOnceThereIsRoom() throws IOException {
         MemberFile identity = open(1);
         List<String> durable = new ArrayList<>();
 

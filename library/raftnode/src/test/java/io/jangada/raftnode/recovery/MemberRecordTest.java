@@ -45,7 +45,7 @@ class MemberRecordTest {
     }
 
     @Test
-    void anythingElseIsRefused() {
+    void malformedRecordIsRefused() {
         for (int size = 0; size < EARLIER.size(); size++) {
             Bytes cut = EARLIER.slice(0, size);
             assertThatThrownBy(() -> new MemberRecord(cut))
@@ -62,7 +62,7 @@ class MemberRecordTest {
     }
 
     @Test
-    void remembersItsRunsAndTakesVeryOldOnesForIts() {
+    void remembersRecentRunsAndAssumesThatOlderOnesAreItsOwn() {
         record.addRun(1001);
         assertThat(record.remembers(new Run(0, 1))).isFalse();
         for (long nonce = 2; nonce <= 300; nonce++) {
@@ -88,7 +88,7 @@ class MemberRecordTest {
     }
 
     @Test
-    void holdsSoManyPeersAndNoMore() {
+    void peersBeyondTheLimitAreNotRecorded() {
         for (long i = 1; i <= MemberRecord.PEERS_MAX + 1; i++) {
             record.accept(i, Run.NONE, new Run(i, i), Set.of());
         }
@@ -109,7 +109,7 @@ class MemberRecordTest {
     }
 
     @Test
-    void holdsThePeersLogsInEqualParts() {
+    void peersGetEqualSharesOfTheRoomForLogPositions() {
         assertThat(stored(logs(4, 250))).isEqualTo(logs(4, 250));
         assertThat(stored(logs(4, 251))).isEqualTo(logs(4, 250));
         assertThat(stored(logs(600, 600))).isEqualTo(logs(512, 1));

@@ -122,7 +122,7 @@ class VotingRightTest {
      * prove the loss.
      */
     @Test
-    void whoAnswersAMomentLaterThanAMajorityProvesALossToo() {
+    void answerJustAfterTheMajorityStillProvesALoss() {
         right.checkAnswers();
         right.receiveAnswer(2, answer(EntryId.ZERO));
         assertThat(right.votes()).isFalse();
@@ -134,7 +134,7 @@ class VotingRightTest {
 
     /** Only this peer knows the earlier run. It answers once that run is certainly over. */
     @Test
-    void whoKnowsOfAnotherRunIsWaitedFor() {
+    void waitsForAPeerThatKnowsAnotherRun() {
         right.checkAnswers();
         doubting.add(3L);
         right.receiveAnswer(2, answer(EntryId.ZERO));
@@ -164,7 +164,7 @@ class VotingRightTest {
 
     /** All voters that the member knows may have left the group. */
     @Test
-    void thoseAreAskedWhoVoteNow() {
+    void countsTheAnswersOfTheCurrentVoters() {
         right.checkAnswers();
         right.receiveAnswer(4, answer(new Electorate(101, Set.of(2L, 4L))));
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
@@ -175,7 +175,7 @@ class VotingRightTest {
     }
 
     @Test
-    void whoKnowsALaterTermOrIndexProvesALoss() {
+    void answerWithALaterTermOrIndexProvesALoss() {
         for (EntryId claim : List.of(new EntryId(6, 0), new EntryId(5, 101))) {
             losses.lost = false;
             VotingRight next = right();
@@ -222,7 +222,7 @@ class VotingRightTest {
      * without a vote.
      */
     @Test
-    void norDoesItWhileTheRepairIsNotDurableYet() {
+    void lateAnswerProvesNoOtherLossWhileTheRepairIsNotYetDurable() {
         List<Runnable> disk = repairedOnASlowDisk();
         right.receiveAnswer(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();

@@ -118,7 +118,7 @@ class PartialSnapshotTest {
     }
 
     @Test
-    void whatHasGoneOnIsNotDeletedByTheClock() throws IOException {
+    void resumedSnapshotDoesNotExpire() throws IOException {
         partial.keep(offer(ID, 100, 5), begun());
         SnapshotReceiver going = partial.take(offer(ID, 100, 5));
         loops.runFor(PartialSnapshot.KEEP.multipliedBy(2));
