@@ -56,7 +56,7 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, HostParts host) {
                 new EntryId(tail.last().term(),
                         tail.last().index() + host.random().nextLong(GAP_MIN, GAP_MAX)),
                 ConfState.ofVoters(List.of(host.memberId())));
-        host.snapshots().deleteBefore(config.group(), Long.MAX_VALUE); // Of an interrupted attempt.
+        host.snapshots().deleteBefore(config.group(), Long.MAX_VALUE); // Left by an interrupted attempt.
         try (StateSnapshot state = machine.snapshot();
                 SnapshotWriter out = host.snapshots().begin(config.group(), first.id(),
                         first.confState(), 0)) {

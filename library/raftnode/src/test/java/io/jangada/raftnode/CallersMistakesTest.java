@@ -111,7 +111,7 @@ class CallersMistakesTest {
         CountDownLatch told = new CountDownLatch(2);
         one.addObserver(failing(told));
         one.addObserver(failing(told));
-        propose(one); // Behind which both are there.
+        propose(one); // After this, both observers are added.
 
         one.stop().get();
 

@@ -55,7 +55,7 @@ class FailedStartTest {
     void aLogThatIsGoneIsMissedAtEachStart() throws IOException {
         Path log = Path.of("/member/wal");
         for (String name : cluster.disk(1).list(log)) {
-            if (name.contains("0001.")) { // Not what the member remembers of itself.
+            if (name.contains("0001.")) { // Keeps the member's own record.
                 cluster.disk(1).delete(log.resolve(name));
             }
         }

@@ -297,7 +297,7 @@ class RaftNodeTest {
             for (int i = 0; i < 30; i++) {
                 cluster.propose(leader, "meanwhile " + i);
             }
-            cluster.stalls.forcesTake(follower, TIMEOUT); // That of the leader's snapshot.
+            cluster.stalls.forcesTake(follower, TIMEOUT); // Stalls the leader's snapshot.
             cluster.loses = parcel -> false;
             cluster.loops.runFor(ONE_TICK.multipliedBy(5));
             cluster.stalls.forcesTake(follower, Duration.ZERO);

@@ -467,7 +467,7 @@ class RejoinTest {
                 .addVoter(new Member(4, List.of()), WHILE))).isInstanceOf(ChangeResult.Done.class);
         assertThat(cluster.result(cluster.node(cluster.awaitLeader()).transferLeadership(4)))
                 .isInstanceOf(TransferResult.Transferred.class);
-        cluster.loses = parcel -> parcel.from() == 1 && parcel.to() == 4; // As it begins.
+        cluster.loses = parcel -> parcel.from() == 1 && parcel.to() == 4; // Only at its start.
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(Duration.ofMillis(50));
         cluster.loses = parcel -> false;

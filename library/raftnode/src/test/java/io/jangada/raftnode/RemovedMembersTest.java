@@ -67,7 +67,7 @@ class RemovedMembersTest {
         cluster.crash(away);
         assertThat(cluster.result(cluster.node(leader).membership().remove(away)))
                 .isInstanceOf(ChangeResult.Done.class);
-        for (int i = 0; i < 30; i++) { // Their logs do not tell of it any more.
+        for (int i = 0; i < 30; i++) { // Compacts the removal out of their logs.
             cluster.propose(leader, "line");
         }
         cluster.loops.runFor(WHILE);

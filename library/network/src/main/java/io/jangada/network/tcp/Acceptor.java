@@ -164,7 +164,10 @@ final class Acceptor {
         }, millis, TimeUnit.MILLISECONDS);
     }
 
-    /* The handshake never ends then, so its time limit closes the channel at the latest. */
+    /*
+     * An HTTP connection never completes the handshake, so the handshake's time limit closes it at
+     * the latest.
+     */
     private void serveHttp(Connection connection) {
         hooks.http(reason -> refused(connection.remote(), reason))
                 .ifPresent(http -> connection.channel().pipeline().replace(connection, null, http));
@@ -260,7 +263,10 @@ final class Acceptor {
         }
     }
 
-    /* The admission comes before the list of removed members: that list says nothing about a peer that it refuses. */
+    /*
+     * Checks the admission first: the list of removed members does not apply to a peer that the
+     * admission refuses.
+     */
     private void decided(Connection connection, Hello hello, Admission.Verdict verdict) {
         switch (verdict) {
             case Admission.Refused(String reason) -> refuse(connection, FrameKind.REFUSAL, reason);

@@ -94,7 +94,10 @@ class DialerTest {
         link.close().sync();
     }
 
-    /* As if what the peer said had been lost: the next attempt does not wait for as long as a slow peer may take. */
+    /*
+     * The peer's answer may have been lost. So the member tries again before the time limit for a
+     * slow peer has passed.
+     */
     @Test
     void aHandshakeWithoutAnAnswerIsBegunAnewSoon() throws Exception {
         addresses = new String[]{"127.0.0.1"};

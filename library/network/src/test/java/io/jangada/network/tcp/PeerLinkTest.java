@@ -85,7 +85,7 @@ class PeerLinkTest {
             assertThat(peer.receive().kind()).isEqualTo(FrameKind.PING);
             peer.send(FrameKind.PONG, ByteBuffer.allocate(0));
             peer.send(FrameKind.NOTE, ByteBuffer.allocate(1));
-            assertThat(RecordingListener.next(heard.notes)).isNotNull(); // And so the answer.
+            assertThat(RecordingListener.next(heard.notes)).isNotNull(); // So the answer has arrived too.
         }
         assertThat(link.stats().connection().connects()).isEqualTo(1);
     }

@@ -89,7 +89,7 @@ class SnapshotReceiveTest {
         assertThat(sent()).isEqualTo(FrameKind.SNAPSHOT_ACK);
         receive(FrameKind.SNAPSHOT_END, ByteBuffer.allocate(8).putLong(10).flip());
 
-        for (int i = 0; i < 20; i++) { // The sender hears of it within the time to stall.
+        for (int i = 0; i < 20; i++) { // The sender gets a sign of life within each stall limit.
             pass(STALL_MILLIS / 4);
             assertThat(sent()).isEqualTo(FrameKind.SNAPSHOT_ACK);
         }

@@ -54,7 +54,10 @@ class TcpHandshakeTest {
         removed(one, new Hello(Members.CLUSTER, 4, 1, StreamKind.MESSAGES));
     }
 
-    /** The lock is held while a second address is bound, which waits for the event loop. */
+    /**
+     * The network holds its lock while it binds a second address, and binding waits for the event
+     * loop.
+     */
     @Test
     void handshakeDoesNotWaitForTheNetworksLock() throws Exception {
         Member one = members.start(1);
@@ -171,7 +174,10 @@ class TcpHandshakeTest {
         }
     }
 
-    /* Where bytes were lost on the way, what comes may begin with the length of a frame that never becomes whole. */
+    /*
+     * If bytes were lost, the next ones may look like the length of a frame that never becomes
+     * complete.
+     */
     @Test
     void aFrameThatCannotBeOneIsNotWaitedFor() throws Exception {
         Member two = members.start(2);

@@ -360,7 +360,7 @@ class TcpNetworkTest {
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
             try (RawPeer slow = RawPeer.accept(server).welcome(2)) {
                 Message large = append(256 << 10);
-                int accepted = -1; // The last one is not.
+                int accepted = -1; // The last message is not accepted.
                 do {
                     one.network().send(GROUP, large);
                     accepted++;

@@ -112,7 +112,7 @@ class CertificateRulesTest {
                 "CN=old has expired");
     }
 
-    /* Of an authority that is trusted itself, though another one has signed it. */
+    /* The limits of a directly trusted authority that another authority has signed. */
     private void limits() throws Exception {
         KeyPair own = TestAuthority.pair("EC", "secp384r1");
         Extension names = Wish.extension(Extension.nameConstraints, new NameConstraints(

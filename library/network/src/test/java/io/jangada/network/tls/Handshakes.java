@@ -90,7 +90,7 @@ final class Handshakes {
                 to.writeInbound(bytes);
             }
             return null;
-        } catch (Exception failed) { // The embedded channel throws what a handler could not help.
+        } catch (Exception failed) { // The embedded channel rethrows unhandled exceptions.
             return failed;
         }
     }

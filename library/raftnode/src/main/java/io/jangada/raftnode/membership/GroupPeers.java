@@ -29,8 +29,8 @@ public final class GroupPeers {
     /** The members of the last applied configuration. */
     private Set<Long> present = Set.of();
     /**
-     * Whether this member is the only voter, so that nobody could repair it. The file has this as a
-     * attachment. Written under the lock, read by any thread.
+     * Whether this member is the only voter, so that nobody could repair it. The file has this as
+     * an attachment. Written under the lock, read by any thread.
      */
     private volatile boolean isOnlyVoter;
 

@@ -34,7 +34,7 @@ record CoreEvents(RaftTracer refusals, long self, Track track,
 
     @Override
     public void acknowledged(long from, long index) {
-        if (from != self) { // Its own one says no more than that the log was forced.
+        if (from != self) { // The leader's own acknowledgement only repeats the force.
             track.mark(Kind.ACKNOWLEDGED, from, index);
         }
     }

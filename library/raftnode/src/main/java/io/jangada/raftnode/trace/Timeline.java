@@ -180,7 +180,7 @@ public final class Timeline {
         return steps(found);
     }
 
-    /* An entry that was replaced has its steps once more: the last ones count. */
+    /* If an entry was replaced, its index has each step again. The last ones count. */
     private static void take(Mark mark, long index, List<Mark> found) {
         boolean reaches = mark.kind() == Kind.FORWARDED || mark.at() >= index;
         if (!reaches) {
