@@ -17,7 +17,7 @@ class BoltMemoryTest {
     private static final int HELD_BYTES_MAX = 96 << 10;
 
     @Test
-    void whatIsPutIsSoonInTheFile(@TempDir Path folder) throws IOException {
+    void theWriterHoldsFewRowsInMemory(@TempDir Path folder) throws IOException {
         byte[] value = new byte[VALUE_BYTES];
         try (FileChannel file = BoltFile.open(folder.resolve("db"))) {
             BoltWriter writer = new BoltWriter(file);

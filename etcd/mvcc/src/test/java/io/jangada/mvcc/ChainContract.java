@@ -237,7 +237,7 @@ public abstract class ChainContract {
     }
 
     @Test
-    void whatIsWrittenDoesNotDependOnHowFarCompactionHasCome() {
+    void writtenRowsDoNotDependOnTheProgressOfACompaction() {
         try (MvccStore eager = MvccStore.open(newBackend());
                 MvccStore lazy = MvccStore.open(newBackend())) {
             for (MvccStore store : List.of(eager, lazy)) {

@@ -175,7 +175,7 @@ class HistoryImportTest {
     }
 
     @Test
-    void whatCannotBeAChangeIsRefused() {
+    void malformedHistoryRowsAreRefused() {
         ByteString sound = new KeyValue(bytes("k"), 3, 4, 2, bytes("v"), 0).encode();
         ByteString row = Rows.history(4, 0, EventType.PUT);
         refuses(row.substring(1), sound);

@@ -121,7 +121,7 @@ final class WatchHubTest {
      * transaction, live and from history.
      */
     @Test
-    void whatWasBeforeIsWhatWasBeforeTheRevision() {
+    void anEventsPreviousValueIsFromBeforeItsRevision() {
         WatchHub hub = WatchHub.attach(store, loop, WatchLimits.DEFAULT);
         WatchRequest all = new WatchRequest(KeyRange.ALL, 3, Set.of(), true);
         StoreContract.put(store, "a", "old");
@@ -228,7 +228,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void whatWasBeforeALargeRevisionIsToldUpToABound() {
+    void aLargeRevisionHasPreviousValuesUpToALimit() {
         List<String> keys = List.of("a", "b", "c", "d");
         keys.forEach(key -> StoreContract.put(store, key, "v".repeat(100)));
         ApplyBatch batch = store.beginBatch();
@@ -278,7 +278,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void whoIsResumedWhileOthersAreOfferedSomethingMissesNothing() {
+    void aWatcherThatResumesDuringAnotherDeliveryMissesNothing() {
         WatchHub hub = WatchHub.attach(store, loop, WatchLimits.DEFAULT);
         StoreContract.put(store, "a", "1");
         StoreContract.put(store, "a", "2");

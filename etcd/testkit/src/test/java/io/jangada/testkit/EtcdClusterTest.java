@@ -166,7 +166,7 @@ class EtcdClusterTest {
     }
 
     @Test
-    void whoeverIsCutOffDoesNotSeeWhatTheMajorityWrites() {
+    void aMemberThatIsCutOffMissesTheWritesOfTheMajority() {
         EtcdMember first = ETCD.cluster().leader();
         put(first, "cut", "before");
         ETCD.cluster().partition(first);

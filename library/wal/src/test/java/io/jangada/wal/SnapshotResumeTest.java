@@ -58,7 +58,7 @@ class SnapshotResumeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void whateverBreaksItGoesOnWhereTheVerifiedChunksEnd(long seed) throws IOException {
+    void anInterruptedTransferResumesAfterTheVerifiedChunks(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         SnapshotReceiver receiver = store.receive(1, ID);
         while (receiver.bytes() < sent.bytes()) {

@@ -107,7 +107,7 @@ class TraceFileTest {
         "log-level\n----\nok\n", "deliver-msgs 1\n----\nno messages\n",
         "deliver-msgs type=MsgNothing\n----\nno messages\n", "unheard-of\n----\nok\n",
         "simple\nx1\n----\nok\n", "simple\nv\n----\nok\n", "enter-joint autoleave=\n----\nok\n"})
-    void whatIsMalformedFailsOnOneLine(String text) throws IOException {
+    void aMalformedFileGetsAnErrorOfOneLine(String text) throws IOException {
         Failure failure = failure(text);
         assertThat(failure.summary().lines()).hasSize(1);
         assertThat(failure.line()).isPositive();

@@ -65,7 +65,7 @@ final class DiskRoomTest {
     }
 
     @Test
-    void whatIsTakenAtOnceIsNoNews() throws Exception {
+    void aWriteThatSucceedsReportsNoFullDisk() throws Exception {
         write();
         assertThat(attempts).isEqualTo(1);
         assertThat(heard).isEmpty();
@@ -82,7 +82,7 @@ final class DiskRoomTest {
 
     /** A short stall means that RocksDB's write buffers are full, not the disk. */
     @Test
-    void whoeverIsStalledForAMomentIsNoNews() throws Exception {
+    void aShortStallReportsNoFullDisk() throws Exception {
         answers.addAll(List.of(STALL, STALL, STALL));
         write();
         assertThat(attempts).isEqualTo(4);
@@ -94,7 +94,7 @@ final class DiskRoomTest {
      * The database need not be reopened.
      */
     @Test
-    void whoeverIsStalledForLongWaitsForRoom() throws Exception {
+    void aLongStallCountsAsAFullDisk() throws Exception {
         for (int i = 0; i < 2 * DiskRoom.ATTEMPTS_WITH_ROOM_MAX; i++) {
             answers.add(STALL);
         }
@@ -113,7 +113,7 @@ final class DiskRoomTest {
     }
 
     @Test
-    void whoeverIsStalledIsLetGoWhenItIsClosed() {
+    void aStalledWriteFailsAfterClose() {
         answers.add(STALL);
         room.close();
         assertThatThrownBy(this::write).isInstanceOf(RocksDBException.class);
@@ -140,7 +140,7 @@ final class DiskRoomTest {
      * file system reports quotas.
      */
     @Test
-    void whatTheFileSystemSaysIsFreeIsTriedBeforeItCounts() throws Exception {
+    void reportedFreeSpaceIsTestedBeforeItCounts() throws Exception {
         isTakingNothing.addFirst(true);
         for (int i = 0; i <= 2 * DiskRoom.ATTEMPTS_MAX; i++) {
             answers.add(QUOTA);

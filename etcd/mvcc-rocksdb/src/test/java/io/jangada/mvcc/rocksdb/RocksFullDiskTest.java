@@ -97,7 +97,7 @@ final class RocksFullDiskTest {
     }
 
     @Test
-    void whoeverWaitsIsLetGoWhenItIsClosed() throws Exception {
+    void closingEndsAWriteThatWaitsForRoom() throws Exception {
         CompletableFuture<Void> writing;
         try (RocksBackend backend = open()) {
             write(backend, 0);

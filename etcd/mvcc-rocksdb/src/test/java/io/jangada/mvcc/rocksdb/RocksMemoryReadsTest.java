@@ -21,7 +21,7 @@ final class RocksMemoryReadsTest {
     private Path folder;
 
     @Test
-    void whatLiesOnTheDiskIsLeftToThoseWhoMayWait() {
+    void aReadFromMemoryFailsIfItNeedsTheDisk() {
         try (MvccStore store = open()) {
             ApplyBatch batch = store.beginBatch();
             WriteTxn txn = batch.begin();

@@ -118,7 +118,7 @@ class RaftClusterTest {
     }
 
     @Test
-    void whoeverIsCutOffDoesNotLead() {
+    void anIsolatedLeaderIsReplaced() {
         try (var counters = counters(3, 3)) {
             long first = counters.leader();
             counters.isolate(first);
@@ -131,7 +131,7 @@ class RaftClusterTest {
     }
 
     @Test
-    void whatOneDoesNotHearOthersMay() {
+    void aWriteSucceedsWithOneLinkCut() {
         try (var counters = counters(3, 4)) {
             long leader = counters.leader();
             long deaf = leader % 3 + 1;
@@ -142,7 +142,7 @@ class RaftClusterTest {
         }
     }
 
-    /** Who starts behind a cut has never met the others: the end of the cut has to bring them together. */
+    /** A member that starts while it is cut off has no connections. Healing the cut must open them. */
     @Test
     void afterHealMembersThatWereRestartedBehindTheCutConnectAtOnce() {
         for (long seed = 1; seed <= 20; seed++) {
@@ -259,7 +259,7 @@ class RaftClusterTest {
     }
 
     @Test
-    void whatMakesNoSenseIsTheCallersMistake() {
+    void invalidArgumentsAreRefusedWithTheirValues() {
         assertThatThrownBy(() -> counters(8, 1)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("8");
         try (var counters = counters(1, 1)) {

@@ -65,7 +65,7 @@ class MemoryDiskTest {
     }
 
     @Test
-    void whatACrashLeftIsWhatALostWriteBringsBack() throws IOException {
+    void aWriteThatSurvivedACrashCanStillBeLost() throws IOException {
         try (DiskFile file = disk.open(FILE)) {
             write(file, 4, SECTOR_BYTES, 0);
         }
@@ -96,7 +96,7 @@ class MemoryDiskTest {
     }
 
     @Test
-    void whatIsDoneToADiskIsNotDoneToItsCopies() throws IOException {
+    void changesToADiskLeaveItsCopiesAlone() throws IOException {
         MemoryDisk copy = disk.copy();
         MemoryDisk left = disk.afterCrash();
         try (DiskFile file = disk.open(FILE)) {

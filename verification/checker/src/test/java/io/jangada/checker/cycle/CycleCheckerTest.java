@@ -34,7 +34,7 @@ class CycleCheckerTest {
     }
 
     @Test
-    void whatHasOneIsCaughtByRevisionsToo() {
+    void aHistoryWithACycleAlsoFailsTheCheckOfRevisions() {
         int cycles = 0;
         for (long seed = 1; seed <= 1_000; seed++) {
             History history = Corruption.of(Simulation.run(seed, Scenario.full(40)),

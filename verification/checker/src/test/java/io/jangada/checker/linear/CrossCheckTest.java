@@ -46,7 +46,7 @@ class CrossCheckTest {
     }
 
     @Test
-    void whatPassesIsLinearizableKeyByKeyWithoutItsRevisions() {
+    void aHistoryThatPassesIsLinearizableKeyByKey() {
         for (long seed = 1; seed <= 300; seed++) {
             History history = Simulation.run(seed, Scenario.full(40));
             assertThat(RevisionChecker.check(history)).as("seed " + seed)
@@ -56,7 +56,7 @@ class CrossCheckTest {
     }
 
     @Test
-    void whatIsIllegalKeyByKeyIsCaught() {
+    void aHistoryThatIsIllegalForOneKeyIsCaught() {
         int illegal = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             History history = Corruption.of(Simulation.run(seed, Scenario.full(40)),

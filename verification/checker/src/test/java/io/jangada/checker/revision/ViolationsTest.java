@@ -165,7 +165,7 @@ class ViolationsTest {
     }
 
     @Test
-    void whatHasNoOutcomeMayExplainARevision() {
+    void aWriteWithAnUnknownOutcomeMayExplainARevision() {
         passes(new Histories().lostPut("b", "1").put("a", "1", 3)
                 .get("b", 3, kv("b", "1", 2, 2, 1)));
         passes(new Histories().lostPut("b", "1").put("a", "1", 2).get("b", 2));
