@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills members with SIGKILL while clients write. Every acknowledged write must exist afterwards, on every member. The property
  * {@code jangada.kills} sets the number of rounds.
  */
+@Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KillsIT {
     /** The number of kills in the thorough tests. */
@@ -38,7 +39,6 @@ class KillsIT {
         killLeaders(1);
     }
 
-    @Tag("thorough")
     @Test
     void leadersKilledOneAfterTheOtherLoseNothing() throws Exception {
         killLeaders(KILLS);
@@ -66,7 +66,6 @@ class KillsIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void allKilledAtOnceLoseNothing() throws Exception {
         int kills = Math.max(1, KILLS / 2);

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ final class StoredCountsTest {
         store.close();
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aReopenedStoreKnowsItsExactCountsWithoutASurvey(long seed) {

@@ -68,6 +68,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups of a running member and their restoration to a new member. */
+@Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set in start().
 class BackupTest {
@@ -199,7 +200,6 @@ class BackupTest {
     }
 
     /** The connection stays open, because other calls use it. */
-    @Tag("thorough")
     @Test
     void clientThatDoesNotReadItsBackupLosesItsPlace() throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, 1 << 30, Duration.ofSeconds(10), 0, 0,
@@ -343,7 +343,6 @@ class BackupTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void changedByteIsDetected() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
@@ -448,7 +447,6 @@ class BackupTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void backupBlocksNoWritersAndEndsWhenTheMemberStops() throws Exception {
         HeldCall held;

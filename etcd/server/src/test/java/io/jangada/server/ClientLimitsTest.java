@@ -36,12 +36,14 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits for a single client, and what happens when a client exceeds them. */
+@Tag("thorough")
 class ClientLimitsTest {
     private static final String RANGE = "etcdserverpb.KV/Range";
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

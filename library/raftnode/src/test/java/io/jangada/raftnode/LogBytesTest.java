@@ -86,6 +86,7 @@ final class LogBytesTest {
         assertThat(cluster.node(1).status().firstIndex()).isGreaterThan(100);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @CsvSource({"1024, true", "4, false"})
     void aLargeStateIsWrittenLessOftenIfTheLogHasRoom(long diskMib, boolean grows)

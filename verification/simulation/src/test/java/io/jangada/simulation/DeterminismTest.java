@@ -14,16 +14,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A seed gives the same run each time. That includes another JVM, in which hash codes and the order of sets differ. */
+@Tag("thorough")
 class DeterminismTest {
     private static final int SEEDS = 6;
 
-    @Tag("thorough")
     @Test
     void theSameSeedDoesTheSameAgain() {
         assertThat(TraceHashes.lines(SEEDS)).isEqualTo(TraceHashes.lines(SEEDS));
     }
 
-    @Tag("thorough")
     @Test
     void differentSeedsGiveDifferentRuns() {
         assertThat(TraceHashes.lines(SEEDS)).doesNotHaveDuplicates();
@@ -35,7 +34,6 @@ class DeterminismTest {
         compareWithAnotherProcess(2, directory);
     }
 
-    @Tag("thorough")
     @Test
     void moreSeedsDoTheSameInAnotherProcess(@TempDir Path directory) throws Exception {
         compareWithAnotherProcess(SEEDS, directory);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ final class JwtTokensTest {
                 .isEqualTo(new Tokens.Unknown());
     }
 
+    @Tag("thorough")
     @Test
     void unusableKeysAreRefused() throws Exception {
         KeyPair pair = pair("RSA");

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the hashing of passwords at the lowest cost, and the limits on checks, in virtual time. */
@@ -100,6 +101,7 @@ final class PasswordsTest {
     }
 
     /** All clients log in again after a member has stopped. At this cost, checking them one after the other would take two minutes. */
+    @Tag("thorough")
     @Test
     void manyClientsOfOneUserLogInAtOnce() throws Exception {
         CompletableFuture<String> hash = new CompletableFuture<>();
@@ -124,6 +126,7 @@ final class PasswordsTest {
         assertThat(check("secret", "")).isFalse();
     }
 
+    @Tag("thorough")
     @Test
     void refusedCheckDoesNotCountAsAGuess() throws Exception {
         CompletableFuture<Void> go = new CompletableFuture<>();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ class ConfigFileTest {
         assertThat(values("").text("name")).isEqualTo("default");
     }
 
+    @Tag("thorough")
     @Test
     void tabsAreAllowedOutsideIndentation() throws Exception {
         FlagValues read = values("""

@@ -68,6 +68,7 @@ class ExplorerTest {
                 Bytes.EMPTY);
     }
 
+    @Tag("thorough")
     @ParameterizedTest(name = "{0}")
     @MethodSource("scopes")
     void everyStateHasTheProperties(String name, Scope scope, List<Start> starts) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RaftClusterTest {
@@ -143,6 +144,7 @@ class RaftClusterTest {
     }
 
     /** A member that starts while it is cut off has no connections. Healing the cut must open them. */
+    @Tag("thorough")
     @Test
     void afterHealMembersThatWereRestartedBehindTheCutConnectAtOnce() {
         for (long seed = 1; seed <= 20; seed++) {

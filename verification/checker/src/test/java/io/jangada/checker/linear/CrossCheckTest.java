@@ -15,11 +15,13 @@ import io.jangada.checker.reference.Scenario;
 import io.jangada.checker.reference.Simulation;
 import io.jangada.checker.revision.RevisionChecker;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The revision-guided check and the search for linearizations, which share no reasoning, agree. */
+@Tag("thorough")
 class CrossCheckTest {
     private static final int SEEDS = 3_000;
 
