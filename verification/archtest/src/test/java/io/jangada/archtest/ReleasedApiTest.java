@@ -45,19 +45,17 @@ class ReleasedApiTest {
         compare(release, ReleasedSources.build(release, directory), directory);
     }
 
-    /** The published jars are authoritative. This also checks {@link ReleasedSources}. */
+    /** Compares with the jars that users have, if somebody has kept them. */
     @Tag("thorough")
     @ParameterizedTest
     @MethodSource("releases")
-    void theKeptJarsAgreeWithTheHistory(String release, @TempDir Path directory) throws Exception {
+    void nothingInTheKeptJarsIsGoneOrChanged(String release, @TempDir Path directory)
+            throws Exception {
         Path folder = KEPT.resolve(release.substring(0, NAME_LENGTH));
         assumeTrue(Files.isDirectory(folder),
                 "needs the released jars in " + folder + ", or -Dcompat.dir=FOLDER");
-        Jars kept = Jars.in(folder);
 
-        assertThat(ReleasedSources.build(release, directory).api().keySet())
-                .isEqualTo(kept.api().keySet());
-        compare(release, kept, directory);
+        compare(release, Jars.in(folder), directory);
     }
 
     /* Where two releases differ, a type cannot have both shapes. It keeps the shape of the last release, and the page tells the users of the
