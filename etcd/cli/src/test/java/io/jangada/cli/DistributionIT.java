@@ -59,6 +59,7 @@ class DistributionIT {
         assertThat(start(etcd(), Map.of(), "gateway", "start").waitFor()).isEqualTo(1);
     }
 
+    @Tag("thorough")
     @Test
     void memberServesUntilItIsStopped() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("etcd"), etcd());

@@ -24,6 +24,7 @@ final class WatchHubTest {
     private final MvccStore store = MvccStore.open(new MemoryBackend());
     private final ManualLoop loop = new ManualLoop();
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void everyWatcherGetsExactlyItsSlice(long seed) {

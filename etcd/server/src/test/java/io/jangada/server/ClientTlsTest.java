@@ -49,10 +49,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one member in this process whose client port uses TLS. */
+@Tag("thorough")
 class ClientTlsTest {
     private static final TlsOptions SPOKEN = TlsOptions.DEFAULT
             .withApplicationProtocols(List.of("http/1.1", "h2"));

@@ -20,6 +20,7 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Which certificates are accepted, at either end: those that Go's crypto/tls and crypto/x509 accept, and no others. Each row is a
  * certificate; the reasons say why a dialer refuses it as a server's, and an acceptor as a client's.
  */
+@Tag("thorough")
 class CertificateRulesTest {
     private static final String HOST = "127.0.0.1";
     private static final String ACCEPTED = "";

@@ -110,6 +110,7 @@ class ExplorerTest {
                 start);
     }
 
+    @Tag("thorough")
     @ParameterizedTest(name = "{1}")
     @MethodSource("faults")
     void faultsAreFound(String property, String name, Scope scope, Start start) {
