@@ -27,24 +27,24 @@
     <url>${release.url}</url>
   </scm>
 
-  <!-- Below the inner modules come the outer ones; an arrow in the other direction does not compile. -->
+  <!-- Of the modules that are ready, Maven starts the earlier one first. So those that others wait for longest come first. -->
   <modules>
     <module>library/bom</module>
     <module>library/raft</module>
-    <module>verification/conformance</module>
-    <module>library/wal</module>
     <module>library/network</module>
+    <module>library/wal</module>
     <module>library/raftnode</module>
     <module>library/testkit-raft</module>
-    <module>verification/checker</module>
     <module>etcd/mvcc</module>
-    <module>etcd/mvcc-rocksdb</module>
-    <module>etcd/bbolt</module>
     <module>etcd/etcd-api</module>
+    <module>etcd/bbolt</module>
+    <module>etcd/mvcc-rocksdb</module>
     <module>etcd/server</module>
-    <module>etcd/testkit</module>
-    <module>verification/simulation</module>
     <module>etcd/cli</module>
+    <module>etcd/testkit</module>
+    <module>verification/checker</module>
+    <module>verification/conformance</module>
+    <module>verification/simulation</module>
     <module>verification/proof</module>
     <module>verification/benchmarks</module>
     <module>verification/archtest</module>

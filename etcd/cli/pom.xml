@@ -13,6 +13,7 @@
   <description>The jangada program</description>
   <properties>
     <release.skip>true</release.skip>
+    <forkCount>1C</forkCount>
     <!-- The short tests mostly wait for the processes that they start. -->
     <it.forkCount>1.5C</it.forkCount>
     <!-- Recording takes longer than the few short tests would gain. -->
