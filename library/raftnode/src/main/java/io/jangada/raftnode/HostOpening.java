@@ -28,7 +28,7 @@ final class HostOpening {
     private record Waiting<R>(GroupConfig config, StateMachine<R> machine,
             Deferred<RunningNode<R>> node) {
         void startOn(OpenHost host) throws IOException {
-            node.set(host.start(config, machine));
+            node.set(host.lifeCycle().start(config, machine));
         }
     }
 
@@ -54,7 +54,7 @@ final class HostOpening {
                 return node;
             }
         }
-        return Deferred.of(host.get().start(config, machine));
+        return Deferred.of(host.get().lifeCycle().start(config, machine));
     }
 
     void open() throws IOException {

@@ -366,6 +366,11 @@ public final class Membership {
         }
     }
 
+    /** Whether no call is in progress, so that this part needs no ticks. Node loop. */
+    boolean isIdle() {
+        return current == null || current.isOver();
+    }
+
     /** Records that a peer has reported this member as removed. */
     void removed() {
         removed = true;

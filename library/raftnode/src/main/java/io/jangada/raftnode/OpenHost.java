@@ -1,24 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.NetworkListener;
-import io.jangada.network.PeerAddress;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.network.tcp.TcpNetwork;
-import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.PeerRecovery;
-import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.LogMemory;
@@ -36,14 +29,11 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
-import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalIdentity;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -52,13 +42,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,14 +74,7 @@ final class OpenHost {
     private final SlotFile record;
     private final Introductions introductions;
     private final Questions questions;
-    private final boolean logIsLost;
-    private final int recordBytesMax;
-    /** The groups of which the log has records, and that were not started since. */
-    private final Set<Long> found = ConcurrentHashMap.newKeySet();
-    /** The groups that were started, successfully or not, and not discarded since. */
-    private final Set<Long> begun = ConcurrentHashMap.newKeySet();
-    /** The groups that were discarded, and not started since. */
-    private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
+    private final LifeCycle lifeCycle;
     private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
     private final UnknownGroups unknownGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -128,9 +107,11 @@ final class OpenHost {
                 new SlabPool(SLAB_BYTES_MAX), new LogMemory(LOGS_BYTES_MAX, groups::size));
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
                 member.saved().run().nonce());
-        recordBytesMax = from.wal().recordBytesMax();
-        logIsLost = wal.isNew() && member.saved().run().number() > 1;
         introductions = new Introductions(parts, member, from.version(), this::fail);
+        lifeCycle = new LifeCycle(parts, walLoop, introductions, groups, closing::get,
+                new LifeCycle.Setting(from.wal().recordBytesMax(),
+                        wal.isNew() && member.saved().run().number() > 1,
+                        transport.own() != null, this::boundAddresses));
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
@@ -158,12 +139,7 @@ final class OpenHost {
                     record);
             loops = host.loops();
             made.set(host);
-            for (StoredGroup group : wal.groups()) {
-                host.found.add(group.group());
-                if (group.lastIndex() > 0) { // Otherwise it was discarded, or has never heard of its members.
-                    host.parts.peers().expect(group.group());
-                }
-            }
+            host.lifeCycle.open(wal);
             transport.network().start(host.new Incoming());
             host.introductions.start();
             opened = true;
@@ -186,134 +162,14 @@ final class OpenHost {
         return AddressFile.directoryBeside(from.snapshotDirectory());
     }
 
-    <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
-        checkOpen();
-        ConfigChecks.check(config, parts, recordBytesMax);
-        if (!begun.add(config.group())) {
-            throw new IllegalArgumentException("group " + config.group()
-                    + " was started here before; if it has stopped, or its start has failed, it"
-                    + " starts again once the host is opened anew, or is discarded, where other"
-                    + " members have all of it");
-        }
-        lookForLoss(config);
-        if (transport.own() != null) {
-            ConfigChecks.compareAddresses(config, parts.memberId(), boundAddresses());
-        }
-        for (Member member : config.members()) {
-            if (member.id() != parts.memberId() && !member.addresses().isEmpty()) {
-                network().addPeer(new PeerAddress(member.id(), member.addresses()));
-            }
-        }
-        found.remove(config.group());
-        RunningNode<R> node = RunningNode.start(config, machine, parts,
-                (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
-                introductions);
-        groups.put(config.group(), node);
-        if (closing.get()) { // The closing thread may have missed this group.
-            CompletableFuture<?> unusedEnd = node.stop();
-        }
-        checkOpen();
-        return node;
-    }
-
-    <R> RunningNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
-            throws IOException {
-        requireNonNull(export, "export");
-        requireNonNull(config, "config");
-        requireNonNull(machine, "machine");
-        checkOpen();
-        ConfigChecks.check(config, parts, recordBytesMax);
-        long group = config.group();
-        if (found.contains(group) || !begun.add(group)) {
-            throw new IllegalArgumentException("group " + group + " has begun on this host: call"
-                    + " start to continue it, or use an empty directory");
-        }
-        try {
-            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
-            HardState hardState = new HardState(first.id().term(), 0, first.index());
-            writeNow(group, false, first, hardState);
-            found.add(group);
-        } finally {
-            begun.remove(group);
-        }
-        return start(config, machine);
-    }
-
-    void discard(long group) throws IOException {
-        checkOpen();
-        RunningNode<?> node = groups.get(group);
-        if (node != null && !node.hasEnded()) {
-            throw new IllegalArgumentException("group " + group + " runs: stop it first");
-        }
-        begun.add(group);
-        found.remove(group);
-        groups.remove(group);
-        introductions.removeGroup(group);
-        parts.peers().discarded(group);
-        onWalLoop(group, () -> parts.writer().discard(group));
-        parts.snapshots().deleteBefore(group, Long.MAX_VALUE);
-        found.add(group);
-        discarded.add(group);
-        begun.remove(group);
-    }
-
-    private void checkOpen() {
-        if (closing.get()) {
-            throw closed(parts.memberId());
-        }
+    LifeCycle lifeCycle() {
+        return lifeCycle;
     }
 
     /** The refusal of a call to a closed host. */
     static IllegalStateException closed(long memberId) {
         return new IllegalStateException(
                 "the host of member " + Long.toHexString(memberId) + " is closed");
-    }
-
-    /*
-     * Records a loss if the directory was used before and its log is gone: deleted, or damaged and set aside. Without that record, the
-     * next start would find the new, empty log and take the group for a new one.
-     */
-    private void lookForLoss(GroupConfig config) throws IOException {
-        boolean isDiscarded = discarded.remove(config.group());
-        if (logIsLost || isDiscarded) {
-            parts.losses().add(config.group());
-        }
-        boolean isGone = parts.losses().has(config.group())
-                && (isDiscarded || !found.contains(config.group()));
-        if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
-            walLoop.executeAndWait(() -> {}); // Waits until the record of the loss is durable.
-            throw new IOException("member " + Long.toHexString(parts.memberId())
-                    + " has run before, but its log is gone, and group " + config.group()
-                    + " has no other member to repair it: restore the member's directories, or"
-                    + " begin with empty ones");
-        }
-    }
-
-    private void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
-            throws IOException {
-        StorageAppend append = new StorageAppend(hardState, List.of(), Snapshot.EMPTY, List.of(),
-                null);
-        onWalLoop(group, () -> {
-            parts.writer().writeNow(group, resets, mark, append);
-            return true;
-        });
-    }
-
-    private <T> T onWalLoop(long group, Callable<T> change) throws IOException {
-        FutureTask<T> writing = new FutureTask<>(change);
-        walLoop.executeAndWait(writing);
-        if (!writing.isDone()) {
-            checkOpen();
-            throw new InterruptedIOException("interrupted while group " + group + " was written");
-        }
-        if (writing.state() == Future.State.FAILED) {
-            switch (writing.exceptionNow()) {
-                case IOException failed -> throw failed;
-                case RuntimeException failed -> throw failed;
-                case Throwable failed -> throw new IllegalStateException(failed);
-            }
-        }
-        return writing.resultNow();
     }
 
     int lowestVersion(long group) {
@@ -479,14 +335,7 @@ final class OpenHost {
 
         @Override
         public void removedBy(long peer) {
-            /*
-             * The peer's refusal applies to the groups that have the peer. If this host has only one group, it always applies: the peer
-             * may have joined after this member's removal.
-             */
-            groups.values().stream().filter(
-                    node -> begun.size() + discarded.size() == 1
-                            || node.votingGroup().parts().members().contains(peer))
-                    .forEach(node -> node.removedBy(peer));
+            lifeCycle.refusedBy(peer);
         }
 
         @Override

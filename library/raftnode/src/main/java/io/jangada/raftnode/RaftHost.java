@@ -91,7 +91,8 @@ public final class RaftHost implements AutoCloseable {
      */
     public <R> RaftNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
             throws IOException {
-        return new RaftNode<>(Deferred.of(opening.host().get().startFrom(export, config, machine)));
+        return new RaftNode<>(
+                Deferred.of(opening.host().get().lifeCycle().startFrom(export, config, machine)));
     }
 
     /**
@@ -106,7 +107,7 @@ public final class RaftHost implements AutoCloseable {
      * @throws IOException if the disk fails or is full
      */
     public void discard(long group) throws IOException {
-        opening.host().get().discard(group);
+        opening.host().get().lifeCycle().discard(group);
     }
 
     /** This member's id. */
