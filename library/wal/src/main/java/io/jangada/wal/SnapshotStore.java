@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.wal.SnapshotNames.SUFFIX;
+import static io.jangada.wal.SnapshotNames.stem;
+
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.wal.disk.Disk;
@@ -9,9 +12,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,22 +26,21 @@ import java.util.concurrent.atomic.AtomicLong;
  * A file gets its name only when it is complete and durable. The newest valid file counts. A
  * damaged one is renamed to {@code .broken} and reported. The log locks the directory.
  *
- * <p>Thread-safe: its state is the directory. Each writer and receiver belongs to one thread.
+ * <p>Thread-safe: its state is the directory, which it lists only when it opens. Each writer and receiver belongs to one thread.
  */
 public final class SnapshotStore implements AutoCloseable {
     /** The disk space that less urgent files leave for the log: two segments. */
     public static final long LOG_RESERVE_BYTES = 128 << 20;
 
     private static final Logger LOGGER = System.getLogger(SnapshotStore.class.getName());
-    private static final String SUFFIX = ".snap";
     private static final String TEMPORARY_SUFFIX = ".tmp";
     private static final String BROKEN_SUFFIX = ".broken";
-    private static final int NAME_CHARS = 3 * 16 + 2 + SUFFIX.length();
 
     private final Disk disk;
     private final Path directory;
     private final WalIdentity identity;
     private final int retainCount;
+    private final SnapshotNames names = new SnapshotNames();
     private final AtomicLong temporaries = new AtomicLong();
     /** The number of holds on each file. */
     private final Map<Path, Integer> holds = new ConcurrentHashMap<>();
@@ -65,6 +67,7 @@ public final class SnapshotStore implements AutoCloseable {
         if (retainCount < 1) {
             throw new IllegalArgumentException("retainCount is " + retainCount + ", below 1");
         }
+        SnapshotStore store = new SnapshotStore(disk, directory, identity, retainCount);
         disk.createDirectories(directory);
         for (String name : disk.list(directory)) {
             if (name.endsWith(TEMPORARY_SUFFIX)) {
@@ -72,9 +75,12 @@ public final class SnapshotStore implements AutoCloseable {
             } else if (name.contains(SUFFIX)) {
                 disk.protect(directory.resolve(name));
             }
+            if (SnapshotNames.isSnapshot(name)) {
+                store.names.add(name);
+            }
         }
         disk.syncDirectory(directory);
-        return new SnapshotStore(disk, directory, identity, retainCount);
+        return store;
     }
 
     /**
@@ -111,7 +117,8 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws WalVersionException if a file has a format that this program cannot read
      */
     public Optional<SnapshotFile> newest(long group) throws IOException {
-        for (Path path : newestFirst(group)) {
+        for (String name : names.newestFirst(group)) {
+            Path path = directory.resolve(name);
             try (DiskFile file = disk.open(path)) {
                 SnapshotInput.Verified whole = SnapshotInput.verify(file, path);
                 SnapshotHeader header = whole.header();
@@ -121,6 +128,12 @@ public final class SnapshotStore implements AutoCloseable {
                         whole.contentId()));
             } catch (SnapshotDamagedException damaged) {
                 setAside(path, damaged);
+                names.remove(name);
+            } catch (NoSuchFileException missing) {
+                if (disk.exists(path)) {
+                    throw missing; // A link without a target, such as a volume that is not mounted.
+                }
+                names.remove(name);
             }
         }
         return Optional.empty();
@@ -168,17 +181,25 @@ public final class SnapshotStore implements AutoCloseable {
      * that may block.
      */
     public void deleteBefore(long group, long index) throws IOException {
-        for (Path path : newestFirst(group)) {
-            if (index(path) < index && !holds.containsKey(path)) {
-                disk.delete(path);
+        for (String name : names.newestFirst(group)) {
+            if (SnapshotNames.index(name) < index) {
+                deleteUnlessHeld(name);
             }
         }
     }
 
-    private static long index(Path path) {
-        String name = path.toString();
-        int end = name.length() - SUFFIX.length();
-        return HexFormat.fromHexDigitsToLong(name, end - 16, end);
+    /** Whether {@code group} has a snapshot before {@code index}. Does not block. Any thread. */
+    public boolean hasBefore(long group, long index) {
+        return names.newestFirst(group).stream()
+                .anyMatch(name -> SnapshotNames.index(name) < index);
+    }
+
+    private void deleteUnlessHeld(String name) throws IOException {
+        Path path = directory.resolve(name);
+        if (!holds.containsKey(path)) {
+            disk.delete(path);
+            names.remove(name);
+        }
     }
 
     /** Gives a received file its name, and {@linkplain #hold holds} it. */
@@ -214,14 +235,18 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     private Path path(SnapshotHeader header) {
-        return directory.resolve(name(header.group(), header.id()) + SUFFIX);
+        return directory.resolve(stem(header.group(), header.id()) + SUFFIX);
     }
 
     SnapshotFile commit(SnapshotTemporary temporary, SnapshotHeader header, long contentId)
             throws IOException {
         checkOpen();
         Path path = path(header);
-        temporary.commitAs(path);
+        try {
+            temporary.commitAs(path);
+        } finally { // After a failure, the file may have its name too.
+            names.add(stem(header.group(), header.id()) + SUFFIX);
+        }
         retain(header.group());
         return new SnapshotFile(disk, path, header, temporary.bytes(), contentId);
     }
@@ -234,7 +259,7 @@ public final class SnapshotStore implements AutoCloseable {
 
     private static void checkName(SnapshotHeader header, Path path)
             throws SnapshotDamagedException {
-        if (!path.endsWith(name(header.group(), header.id()) + SUFFIX)) {
+        if (!path.endsWith(stem(header.group(), header.id()) + SUFFIX)) {
             throw new SnapshotDamagedException(path, 0,
                     "its name does not say group " + header.group() + " at " + header.id());
         }
@@ -250,39 +275,17 @@ public final class SnapshotStore implements AutoCloseable {
     /* A failed deletion of older files does not matter: the new file is complete. */
     private void retain(long group) {
         try {
-            List<Path> files = newestFirst(group);
+            List<String> files = names.newestFirst(group);
             for (int i = retainCount; i < files.size(); i++) {
-                if (!holds.containsKey(files.get(i))) {
-                    disk.delete(files.get(i));
-                }
+                deleteUnlessHeld(files.get(i));
             }
         } catch (IOException e) {
             LOGGER.log(Level.WARNING, "older snapshots not deleted: " + e);
         }
     }
 
-    /**
-     * In the order of term and index. Names have equal lengths, so they sort like their numbers.
-     */
-    private List<Path> newestFirst(long group) throws IOException {
-        String prefix = HexFormat.of().toHexDigits(group) + "-";
-        List<Path> files = new ArrayList<>();
-        for (String name : disk.list(directory).reversed()) {
-            if (name.startsWith(prefix) && name.endsWith(SUFFIX) && name.length() == NAME_CHARS) {
-                files.add(directory.resolve(name));
-            }
-        }
-        return files;
-    }
-
     private SnapshotTemporary temporary(long group, EntryId id) throws IOException {
-        String name = name(group, id) + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX;
+        String name = stem(group, id) + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX;
         return new SnapshotTemporary(disk, directory.resolve(name));
-    }
-
-    private static String name(long group, EntryId id) {
-        HexFormat hex = HexFormat.of();
-        return hex.toHexDigits(group) + "-" + hex.toHexDigits(id.term()) + "-"
-                + hex.toHexDigits(id.index());
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
 import io.jangada.wal.disk.FileDisk;
@@ -20,6 +21,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -74,6 +76,22 @@ class SnapshotStoreTest {
         try (InputStream in = file.open()) {
             return in.readAllBytes();
         }
+    }
+
+    @Test
+    void onlyTheOpeningListsTheDirectory() throws IOException {
+        write(open(), 1, ID, state(1));
+        SnapshotStore store = open();
+        disk.faults((call, path) -> {
+            assertThat(call).isNotEqualTo(DiskCall.LIST);
+            return Optional.empty();
+        });
+        write(store, 2, ID, state(2));
+        assertThat(store.hasBefore(2, ID.index())).isFalse();
+        assertThat(store.hasBefore(2, ID.index() + 1)).isTrue();
+        store.deleteBefore(2, ID.index() + 1);
+        assertThat(store.newest(2)).isEmpty();
+        assertThat(read(store.newest(1).orElseThrow())).isEqualTo(state(1));
     }
 
     @Test

@@ -186,6 +186,9 @@ public final class Snapshots implements SnapshotSource {
         received.values().removeIf(this::isRefused);
         sent.values().removeIf(at -> at < index - 1);
         offered.keySet().retainAll(peers.present());
+        if (!store.hasBefore(group, index - 1)) {
+            return;
+        }
         fileWork.execute(() -> {
             try {
                 store.deleteBefore(group, index - 1);

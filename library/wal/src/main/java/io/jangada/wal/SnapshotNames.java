@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.wal;
+
+import io.jangada.raft.model.EntryId;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+/**
+ * The names of a store's complete snapshots: {@code <group>-<term>-<index>.snap} in hexadecimal. They stay in memory, so that no group has
+ * to list the files of all groups. Thread-safe: one lock.
+ */
+final class SnapshotNames {
+    static final String SUFFIX = ".snap";
+    private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16}){2}\\.snap");
+    private static final HexFormat HEX = HexFormat.of();
+
+    /** Names have equal lengths, so they sort like their numbers. */
+    private final NavigableSet<String> names = new TreeSet<>();
+
+    /** The name of a snapshot, without the suffix. */
+    static String stem(long group, EntryId id) {
+        return HEX.toHexDigits(group) + "-" + HEX.toHexDigits(id.term()) + "-"
+                + HEX.toHexDigits(id.index());
+    }
+
+    static boolean isSnapshot(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    static long index(String name) {
+        int end = name.length() - SUFFIX.length();
+        return HexFormat.fromHexDigitsToLong(name, end - 16, end);
+    }
+
+    synchronized void add(String name) {
+        names.add(name);
+    }
+
+    synchronized void remove(String name) {
+        names.remove(name);
+    }
+
+    /** The names of {@code group}, by falling term and index. */
+    synchronized List<String> newestFirst(long group) {
+        String prefix = HEX.toHexDigits(group);
+        return List.copyOf(names.subSet(prefix, prefix + Character.MAX_VALUE).reversed());
+    }
+}
