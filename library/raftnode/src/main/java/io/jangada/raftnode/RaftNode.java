@@ -129,6 +129,14 @@ public final class RaftNode<R> {
         return running.get().membership();
     }
 
+    /**
+     * The voters and learners with their addresses, in the order of their IDs, as far as this member has applied the log. The list is empty
+     * while a joining member waits for its first snapshot. {@link RaftStatus#confState} says which members vote.
+     */
+    public List<Member> members() {
+        return running.get().roster();
+    }
+
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
         return running.get().transferLeadership(to);

@@ -88,6 +88,8 @@ class MemberAddressesTest {
         cluster.loops.runFor(A_WHILE);
         assertThat(cluster.peers(1).addresses).containsEntry(2L, moved.addresses());
         assertThat(cluster.peers(3).addresses).containsEntry(2L, moved.addresses());
+        assertThat(cluster.node(3).members()).containsExactly(new Member(1, List.of()), moved,
+                new Member(3, List.of()));
         assertThat(told).containsExactly(note);
         assertThat(cluster.node(leader).status().confState())
                 .isEqualTo(ConfState.ofVoters(List.of(1L, 2L, 3L)));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -8,11 +9,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The encoding of a membership: four lists of IDs, each after its length, and a flag. Pure
- * functions.
+ * The stored form of a membership, for the log, snapshots, and state machines with their own storage. It has the voters, the learners, the
+ * outgoing voters and the next learners, each as a 32-bit count and 64-bit IDs, big-endian. One byte for {@code autoLeave} follows. Later
+ * releases read this form. It has no checksum. Pure functions.
  */
-final class ConfStateCodec {
+public final class ConfStateCodec {
     private ConfStateCodec() {}
+
+    /** Encodes {@code confState}. */
+    public static Bytes encode(ConfState confState) {
+        byte[] encoded = new byte[bytes(confState)];
+        encode(confState, ByteBuffer.wrap(encoded));
+        return Bytes.wrap(encoded);
+    }
+
+    /**
+     * Decodes the result of {@link #encode(ConfState)}.
+     *
+     * @throws IllegalArgumentException if the bytes are not exactly one membership
+     */
+    public static ConfState decode(Bytes encoded) {
+        return decode(encoded.asByteBuffer()).orElseThrow(() -> new IllegalArgumentException(
+                "these " + encoded.size() + " bytes are not an encoded membership"));
+    }
 
     static int bytes(ConfState confState) {
         int ids = confState.voters().size() + confState.learners().size()
