@@ -26,6 +26,8 @@ public final class MemoryStorage implements Storage {
 
     /** The size that an entry takes in addition to its payload. */
     private static final long ENTRY_BYTES = 80;
+    /** A log that shrinks to so few entries gives up its large array. */
+    private static final int FEW_ENTRIES = 16;
 
     private final @Nullable SnapshotSource source;
     private HardState hardState = HardState.EMPTY;
@@ -34,6 +36,8 @@ public final class MemoryStorage implements Storage {
     private final PackedEntries packed;
     private final ArrayList<Entry> entries = new ArrayList<>();
     private long entryBytes;
+    /** The most entries that the array of {@link #entries} has held. */
+    private int peakCount;
 
     /** An empty log. Lagging followers get the snapshot that was last created or applied here. */
     public MemoryStorage() {
@@ -185,11 +189,16 @@ public final class MemoryStorage implements Storage {
         if (from == to) {
             return;
         }
+        peakCount = Math.max(peakCount, entries.size());
         List<Entry> removed = entries.subList(from, to);
         for (int i = 0; i < removed.size(); i++) {
             entryBytes -= bytes(removed.get(i));
         }
         removed.clear();
+        if (entries.size() <= FEW_ENTRIES && peakCount > 2 * FEW_ENTRIES) {
+            entries.trimToSize();
+            peakCount = entries.size();
+        }
     }
 
     /**

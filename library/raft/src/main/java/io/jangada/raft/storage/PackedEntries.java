@@ -93,6 +93,9 @@ final class PackedEntries {
         List<Slab> dropped = slabs.subList(0, count);
         dropped.forEach(pool::give);
         dropped.clear();
+        if (slabs.isEmpty()) {
+            slabs.trimToSize();
+        }
     }
 
     /**
@@ -112,9 +115,7 @@ final class PackedEntries {
 
     /** Removes all entries. */
     void clear() {
-        slabs.forEach(pool::give);
-        slabs.clear();
-        bytes = 0;
+        dropTo(Long.MAX_VALUE);
     }
 
     /** The position of the array that has {@code index}. */

@@ -130,6 +130,12 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     }
 
     @Override
+    public void trim() {
+        proposer.commands().trim();
+        proposer.changes().trim();
+    }
+
+    @Override
     public void skipped(EntryId id) {
         parts.nodeLoop().execute(() -> lost.unseenTo(id.index()));
         LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + parts.config().group()

@@ -26,10 +26,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class EntryApplier<R> implements AppliedIndex {
-    private static final int CHUNK = 256;
+    private static final Comparator<Wait> BY_INDEX = Comparator.comparingLong(Wait::index);
 
     /** Receives the results. Called by the apply loop. */
     interface Listener<R> {
@@ -67,6 +68,9 @@ public final class EntryApplier<R> implements AppliedIndex {
 
         /** Reports that the state machine does not get the entry {@code id}, as configured. */
         void skipped(EntryId id);
+
+        /** The group is quiet, so the listener should free the memory that it keeps for reuse. */
+        void trim();
     }
 
     /** Learns that a change is in force. */
@@ -88,14 +92,14 @@ public final class EntryApplier<R> implements AppliedIndex {
     private final SkippedEntries skipped;
     private final Listener<R> listener;
     private final Timeline timeline;
-    private final MpscUnboundedArrayQueue<Work> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
+    private final Queue<Work> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    /** Guarded by its own lock. */
-    private final PriorityQueue<Wait> waits = new PriorityQueue<>(
-            Comparator.comparingLong(Wait::index));
+    private final AtomicBoolean isTrimQueued = new AtomicBoolean();
+    /** Guarded by the lock of this object. */
+    private PriorityQueue<Wait> waits = new PriorityQueue<>(1, BY_INDEX);
     /** The entries of the next batch. */
-    private final List<Entry> commands = new ArrayList<>();
-    private final List<StorageApply> done = new ArrayList<>();
+    private final ArrayList<Entry> commands = new ArrayList<>();
+    private final ArrayList<StorageApply> done = new ArrayList<>();
     /** Written by the apply loop when the state machine throws an exception; read by any thread. */
     private volatile List<Command> failed = List.of();
     private long commandBytes;
@@ -139,7 +143,7 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Whether a caller of {@link #await} waits. */
     boolean isAwaited() {
-        synchronized (waits) {
+        synchronized (this) {
             return !waits.isEmpty();
         }
     }
@@ -163,7 +167,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     /** Calls {@code waiter} once {@code index} is applied. */
     @Override
     public void await(long index, Waiter waiter) {
-        synchronized (waits) { // Each wait as a task of the loop would pile up if the loop hangs.
+        synchronized (this) { // Each wait as a task of the loop would pile up if the loop hangs.
             waits.add(new Wait(index, waiter));
         }
         if (applied >= index || !inbox.isEmpty()) {
@@ -175,13 +179,13 @@ public final class EntryApplier<R> implements AppliedIndex {
     /** Removes the waiters that no longer wait. */
     @Override
     public void forgetOver() {
-        synchronized (waits) {
+        synchronized (this) {
             waits.removeIf(one -> one.waiter().isOver());
         }
     }
 
     private @Nullable Wait nextReady() {
-        synchronized (waits) {
+        synchronized (this) {
             Wait first = waits.peek();
             return first != null && first.index() <= applied ? waits.remove() : null;
         }
@@ -190,6 +194,23 @@ public final class EntryApplier<R> implements AppliedIndex {
     /** Calls {@code then} with a snapshot of the state, on the apply loop. */
     public void takeState(Consumer<StateSnapshot> then) {
         loop.execute(() -> then.accept(machine.snapshot()));
+    }
+
+    /** Frees the memory that large batches and many waiters have needed. Any thread. */
+    public void trim() {
+        if (isTrimQueued.compareAndSet(false, true)) {
+            loop.execute(this::trimNow);
+        }
+    }
+
+    private void trimNow() {
+        isTrimQueued.set(false);
+        commands.trimToSize();
+        done.trimToSize();
+        synchronized (this) {
+            waits = new PriorityQueue<>(waits);
+        }
+        listener.trim();
     }
 
     private void drain() {

@@ -12,7 +12,6 @@ import io.jangada.raftnode.entries.Envelope;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -130,10 +129,8 @@ public final class PendingProposals<T> {
         }
     }
 
-    private final SequenceMap<Pending> pending = new SequenceMap<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final SequenceMap<Pending> pending;
     private final AtomicLong sequence;
-    private final int countMax;
     private final Endings<T> endings;
     private final LongSupplier leader;
     private final LongSupplier coreTerm;
@@ -151,7 +148,7 @@ public final class PendingProposals<T> {
     public PendingProposals(long firstSequence, int countMax, Endings<T> endings,
             LongSupplier leader, LongSupplier coreTerm) {
         sequence = new AtomicLong(firstSequence);
-        this.countMax = countMax;
+        pending = new SequenceMap<>(countMax);
         this.endings = endings;
         this.leader = leader;
         this.coreTerm = coreTerm;
@@ -162,7 +159,7 @@ public final class PendingProposals<T> {
     }
 
     public int count() {
-        return count.get();
+        return pending.count();
     }
 
     /**
@@ -175,7 +172,7 @@ public final class PendingProposals<T> {
     @Nullable
     public Pending command(Bytes sealed, long sequence, CompletableFuture<T> future,
             long deadlineTick) {
-        return isFull() ? null : add(new Pending(sealed, sequence, future, deadlineTick));
+        return maybeAdd(new Pending(sealed, sequence, future, deadlineTick));
     }
 
     /**
@@ -184,20 +181,16 @@ public final class PendingProposals<T> {
     @Nullable
     public Pending change(ConfChange sealed, long sequence, CompletableFuture<T> future,
             long deadlineTick) {
-        return isFull() ? null : add(new Pending(sealed, sequence, future, deadlineTick));
+        return maybeAdd(new Pending(sealed, sequence, future, deadlineTick));
     }
 
-    private boolean isFull() {
-        boolean full = count.incrementAndGet() > countMax;
-        if (full) {
-            count.decrementAndGet();
-        }
-        return full;
+    private @Nullable Pending maybeAdd(Pending added) {
+        return pending.maybeAdd(added) ? added : null;
     }
 
-    private Pending add(Pending added) {
-        pending.add(added);
-        return added;
+    /** Frees the memory that earlier proposals have needed, if none is open. */
+    void trim() {
+        pending.trim();
     }
 
     /**
@@ -207,7 +200,6 @@ public final class PendingProposals<T> {
     void end(long sequence, T ending) {
         Pending ended = pending.remove(sequence);
         if (ended != null) {
-            count.decrementAndGet();
             ended.end(ending);
         }
     }
@@ -233,7 +225,7 @@ public final class PendingProposals<T> {
      * takes a proposal.
      */
     public void expire(long nowTick) {
-        if (nowTick < firstDeadlineTick || count.get() == 0) {
+        if (nowTick < firstDeadlineTick || pending.count() == 0) {
             return; // To check all proposals at each tick would cost a busy member much time.
         }
         long first = Long.MAX_VALUE;

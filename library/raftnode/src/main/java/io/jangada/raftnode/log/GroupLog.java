@@ -43,8 +43,9 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private final FullDisks fullDisks;
     private final Consumer<Message> responses;
     private final Compaction compaction;
-    private final ArrayDeque<StorageAppend> durable = new ArrayDeque<>();
+    private final ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     private boolean restoring;
+    private boolean isBacklogFull;
     /** The number of submitted appends that are not done. */
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
@@ -74,8 +75,17 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         if (now % parts.config().electionTimeoutTicks() == 0) {
             compaction.look();
         }
-        fullDisks.backlogFull(parts.host().writer().isOverLimit()
-                && applier.index() + 1 < parts.storage().firstIndexInMemory());
+        isBacklogFull = parts.host().writer().isOverLimit()
+                && applier.index() + 1 < parts.storage().firstIndexInMemory();
+        fullDisks.backlogFull(isBacklogFull);
+    }
+
+    /**
+     * Whether the log needs no ticks. Entries that it keeps for a member that is away need none: that member wakes the group when it
+     * returns, and the log writer does when it needs their room.
+     */
+    public boolean isIdle() {
+        return openCount == 0 && !isBacklogFull;
     }
 
     /** The first index that the log still has; any thread. */

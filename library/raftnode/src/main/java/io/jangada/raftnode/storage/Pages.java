@@ -18,9 +18,9 @@ public final class Pages {
     /** One for the state machine, and the others for followers. */
     static final int COUNT_MAX = 4;
 
-    private final ArrayDeque<List<Entry>> loaded = new ArrayDeque<>();
+    private final ArrayDeque<List<Entry>> loaded = new ArrayDeque<>(0);
     /** The first indexes of the pages to read. The first of them is being read. */
-    private final ArrayDeque<Long> wanted = new ArrayDeque<>();
+    private final ArrayDeque<Long> wanted = new ArrayDeque<>(0);
     private final BooleanSupplier mayRead;
     private LongConsumer reader = from -> {};
 
