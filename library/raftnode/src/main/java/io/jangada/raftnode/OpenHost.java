@@ -15,12 +15,14 @@ import io.jangada.raftnode.gossip.PeerRecovery;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.host.SlowDisk;
 import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.membership.AddressFile;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.Questions;
@@ -75,6 +77,7 @@ final class OpenHost {
     private final Introductions introductions;
     private final Questions questions;
     private final LifeCycle lifeCycle;
+    private final LogBursts bursts;
     private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
     private final UnknownGroups unknownGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -92,8 +95,9 @@ final class OpenHost {
         MemberFile member = new MemberFile(record,
                 new WalIdentity(from.clusterId(), from.memberId()),
                 from.random().nextLong(), walLoop, nodeLoop, this::fail);
+        bursts = new LogBursts(from.memberId(), nodeLoop);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
-                from.tracing());
+                from.tracing(), bursts);
         FileWork fileWork = new FileWork(from.loops().background());
         parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
                 from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
@@ -142,6 +146,7 @@ final class OpenHost {
             host.lifeCycle.open(wal);
             transport.network().start(host.new Incoming());
             host.introductions.start();
+            new SlowDisk(host.parts.writer()::forcingNanos, host::diskSlow).watch(nodeLoop);
             opened = true;
             return host;
         } finally {
@@ -204,6 +209,14 @@ final class OpenHost {
         return parts.writer().forces();
     }
 
+    HostStatus status() {
+        return new HostStatus(groups.values());
+    }
+
+    private void diskSlow(long forceNanos) {
+        groups.values().forEach(group -> group.diskSlow(forceNanos));
+    }
+
     /** Stops all groups after an unexpected failure. The data stays. */
     private void fail(Throwable cause) {
         if (isClosingFiles) { // A late task finds its file closed.
@@ -235,6 +248,7 @@ final class OpenHost {
                 .thenCompose(ignored -> parts.fileWork().close())
                 .whenComplete((ignored, failure) -> walLoop.execute(() -> {
                     isClosingFiles = true;
+                    bursts.flush();
                     closeAndLog("log", parts.writer()::close);
                     closeAndLog("member's record", record);
                     parts.loops().background().execute(() -> {

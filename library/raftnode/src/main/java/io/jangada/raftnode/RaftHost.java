@@ -162,6 +162,15 @@ public final class RaftHost implements AutoCloseable {
         return opening.host().get().boundAddresses();
     }
 
+    /**
+     * Counts this host's groups by their state. It looks at each group, but wakes none. All counts are 0 until a prepared host opens.
+     * Any thread.
+     */
+    public HostStatus status() {
+        return opening.host().peek().map(OpenHost::status)
+                .orElseGet(() -> new HostStatus(List.of()));
+    }
+
     /** How often the log was forced since the start: a figure for metrics. */
     public long forces() {
         return opening.host().get().forces();

@@ -33,7 +33,6 @@ import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.SlowDisk;
 import io.jangada.raftnode.leadership.ApplyLag;
 import io.jangada.raftnode.leadership.FirstElection;
 import io.jangada.raftnode.leadership.HandOver;
@@ -110,7 +109,6 @@ final class RunningNode<R> {
     private final FirstElection firstElection;
     private final VotingGroup votingGroup;
     private final GossipGroup gossipGroup;
-    private final SlowDisk slowDisk;
     private final Membership membership;
     private final Proposer<R> proposer;
     private final Forwarded forwarded;
@@ -133,7 +131,7 @@ final class RunningNode<R> {
         AppliedState applied = recovered.applied();
         Standing standing = new Standing(config.group(), host.memberId(),
                 recovered.storage().initialState().hardState().term(), applied.index(),
-                applied.confState());
+                applied.confState(), host.instruments().levels());
         parts = new GroupParts(config, host, recovered.storage(), snapshots, peers, standing,
                 new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
                 new Laziness(() -> lazinessChanged(introductions)),
@@ -190,7 +188,6 @@ final class RunningNode<R> {
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
         reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
-        slowDisk = new SlowDisk(host.writer()::forcingNanos, standing::diskSlow);
         firstElection = new FirstElection(config, host.memberId(), host.network()::isConnected,
                 FirstElection.Core.of(node));
         membership = new Membership(parts, node, ticker,
@@ -219,7 +216,8 @@ final class RunningNode<R> {
                 marks).recover(snapshots);
         RunningNode<R> started = new RunningNode<>(config, host, machine, recovered, snapshots,
                 peers, introductions);
-        LOGGER.log(Level.INFO, "group started group={0} member={1} applied={2} last={3}",
+        LOGGER.log(started.parts.standing().level(Level.INFO, "group started"),
+                "group started group={0} member={1} applied={2} last={3}",
                 config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
                 recovered.storage().lastIndex());
         started.parts.nodeLoop().execute(started::begin);
@@ -284,6 +282,7 @@ final class RunningNode<R> {
 
     CompletableFuture<TransferResult> transferLeadership(long to) {
         CompletableFuture<TransferResult> future = new GuardedFuture<>();
+        transfers.expect(future);
         parts.nodeLoop().execute(() -> {
             transfers.begin(node, to, ticker.now() + 2L * parts.config().electionTimeoutTicks(),
                     future);
@@ -292,8 +291,6 @@ final class RunningNode<R> {
         if (stopped.get()) {
             future.complete(new TransferResult.Refused(DropReason.STOPPED, 0));
         }
-        CompletableFuture<?> unusedEnd = ended.thenRun(() -> future.complete(
-                new TransferResult.Refused(DropReason.STOPPED, 0)));
         return future;
     }
 
@@ -367,7 +364,6 @@ final class RunningNode<R> {
         applyLag.look(now, node.status());
         log.tick(now);
         fullDisks.look();
-        slowDisk.look();
         // This call notices a suspension of the machine before somebody can set the wall clock.
         long unusedNow = clock.nanos();
         membership.look();
@@ -528,6 +524,17 @@ final class RunningNode<R> {
         return handOver.over();
     }
 
+    /** Tells the observers of a slow force, without waking the group. Node loop. */
+    void diskSlow(long forceNanos) {
+        new GuardedLoop(Runnable::run, stopped::get, this::fail)
+                .execute(() -> parts.standing().diskSlow(forceNanos));
+    }
+
+    /** Whether the group has stopped, or is stopping; any thread. */
+    boolean isStopped() {
+        return stopped.get();
+    }
+
     /** Whether the group has completely stopped; any thread. */
     boolean hasEnded() {
         return ended.isDone();
@@ -542,7 +549,7 @@ final class RunningNode<R> {
         if (!stopped.compareAndSet(false, true)) {
             return;
         }
-        failure.ifPresent(cause -> LOGGER.log(Level.ERROR,
+        failure.ifPresent(cause -> LOGGER.log(levelOf(cause),
                 "group stopped group=" + parts.config().group() + " member="
                         + Long.toHexString(parts.memberId()) + failedEntries()
                         + ", its data is intact",
@@ -555,6 +562,14 @@ final class RunningNode<R> {
             node.stop();
             parts.host().nodeLoop().execute(() -> answerAll(failure));
         });
+    }
+
+    /** A failed log stops all groups, and needs few lines. A failed entry always has its line: the operator needs its index. */
+    private Level levelOf(Throwable failure) {
+        return applier.failed().isEmpty()
+                ? parts.standing().level(Level.ERROR,
+                        "group stopped by " + failure.getClass().getName())
+                : Level.ERROR;
     }
 
     /** For the log: the entry that the state machine could not apply, or the batch that has it. */

@@ -7,6 +7,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.loops.LogLevels;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -15,19 +16,20 @@ import java.util.function.Consumer;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Measures a host, for its {@link RaftMetrics} and for Flight Recorder. Thread-safe: immutable.
+ * Measures a host, for its {@link RaftMetrics} and for Flight Recorder. Thread-safe.
  *
  * @param metrics the application's metrics
  * @param clock measures durations
  * @param tracing whether groups remember the steps of their latest requests
+ * @param levels chooses the levels of the groups' log lines
  */
-public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing) {
+public record Instruments(RaftMetrics metrics, Clock clock, boolean tracing, LogLevels levels) {
 
     private static final Logger LOGGER = System.getLogger(Instruments.class.getName());
 
-    /** Instruments that do not trace requests. */
+    /** Instruments that neither trace requests nor sum up log lines. */
     public Instruments(RaftMetrics metrics, Clock clock) {
-        this(metrics, clock, false);
+        this(metrics, clock, false, LogLevels.UNCHANGED);
     }
 
     /** The time when a measurement begins, in nanoseconds, for the methods below. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.raftnode.EventLoop;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -8,7 +9,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Detects a slow disk. At each tick, it checks from the node loop how long the WAL loop has been
+ * Detects a slow disk. It checks from the node loop how long the WAL loop has been
  * waiting for the current force, so it also notices a disk that hangs. It reports each force once.
  * Belongs to the node loop.
  */
@@ -23,7 +24,7 @@ public final class SlowDisk {
     private boolean told;
 
     /**
-     * For one group.
+     * For one host.
      *
      * @param forcingNanos the duration of the current force so far; 0 if there is none
      * @param slow receives the duration of a slow force
@@ -33,16 +34,28 @@ public final class SlowDisk {
         this.slow = slow;
     }
 
-    /** Checks the current force. Called at each tick. */
-    public void look() {
+    /** Checks the disk until {@code nodeLoop} closes. Any thread. */
+    public void watch(EventLoop nodeLoop) {
+        lookLater(nodeLoop, SLOW_NANOS);
+    }
+
+    private void lookLater(EventLoop nodeLoop, long delayNanos) {
+        nodeLoop.schedule(() -> lookLater(nodeLoop, look()), delayNanos);
+    }
+
+    /** Checks the current force, and returns the nanoseconds until the next check. No force can become slow sooner. */
+    long look() {
         long nanos = forcingNanos.getAsLong();
         if (nanos < SLOW_NANOS) {
             told = false;
-        } else if (!told) {
+            return SLOW_NANOS - nanos;
+        }
+        if (!told) {
             told = true;
             LOGGER.log(Level.WARNING, "the disk is slow: a force of the log takes millis={0}",
                     Duration.ofNanos(nanos).toMillis());
             slow.accept(nanos);
         }
+        return SLOW_NANOS / 2;
     }
 }

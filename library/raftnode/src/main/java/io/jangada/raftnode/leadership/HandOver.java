@@ -46,9 +46,14 @@ public final class HandOver {
         look();
     }
 
+    /** Whether no transfer before a stop needs ticks. */
+    public boolean isIdle() {
+        return !begun || over.isDone();
+    }
+
     /** Continues the transfer. Called at each tick, and when the leader has changed. */
     public void look() {
-        if (!begun || over.isDone()) {
+        if (isIdle()) {
             return;
         }
         long leader = parts.standing().leader();
@@ -93,8 +98,10 @@ public final class HandOver {
             if (core.basic().transferTarget() == 0
                     && parts.standing().isMajority(isQuick)) {
                 long next = best(core, isQuick);
-                LOGGER.log(Level.WARNING, "the leader hands over, because its state machine lags"
-                        + " group=" + parts.config().group() + " to=" + Long.toHexString(next));
+                LOGGER.log(parts.standing().level(Level.WARNING, "the leader hands over"),
+                        "the leader hands over, because its state machine lags"
+                                + " group=" + parts.config().group() + " to="
+                                + Long.toHexString(next));
                 node.transferLeader(next, ignored -> {});
                 started.run();
             }

@@ -7,7 +7,10 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.TransferResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /**
  * Transfers of leadership that the application has requested and that have not ended. Belongs to
@@ -17,6 +20,14 @@ public final class Transfers {
     private record Transfer(long to, long deadlineTick, CompletableFuture<TransferResult> future) {}
 
     private final List<Transfer> open = new ArrayList<>();
+    private final Queue<CompletableFuture<TransferResult>> expected = new ConcurrentLinkedQueue<>();
+
+    /** Call this before {@link #begin}, which a stop may overtake: {@link #stop} then answers {@code future}. Any thread. */
+    public void expect(CompletableFuture<TransferResult> future) {
+        expected.add(future);
+        CompletableFuture<?> unusedEnd = future
+                .whenComplete((result, failure) -> expected.removeIf(CompletableFuture::isDone));
+    }
 
     /** Begins a transfer. It ends when {@code to} leads, or at {@code deadlineTick}. */
     public void begin(Node node, long to, long deadlineTick,
@@ -35,19 +46,31 @@ public final class Transfers {
         });
     }
 
+    /** Whether no transfer needs ticks. */
+    public boolean isIdle() {
+        return open.isEmpty();
+    }
+
     public void leaderChanged(long leader) {
-        open.removeIf(one -> one.to() == leader
-                && one.future().complete(new TransferResult.Transferred(leader)));
+        end(one -> one.to() == leader, new TransferResult.Transferred(leader));
     }
 
     public void tick(long nowTick, long leader) {
-        open.removeIf(one -> one.deadlineTick() <= nowTick
-                && one.future().complete(new TransferResult.TimedOut(leader)));
+        if (!isIdle()) {
+            end(one -> one.deadlineTick() <= nowTick, new TransferResult.TimedOut(leader));
+        }
     }
 
     public void stop() {
-        open.forEach(one -> one.future()
-                .complete(new TransferResult.Refused(DropReason.STOPPED, 0)));
         open.clear();
+        expected.forEach(
+                future -> future.complete(new TransferResult.Refused(DropReason.STOPPED, 0)));
+    }
+
+    /* This also removes a transfer whose future the caller has cancelled. */
+    private void end(Predicate<Transfer> hasEnded, TransferResult result) {
+        List<Transfer> ended = open.stream().filter(hasEnded).toList();
+        open.removeIf(hasEnded);
+        ended.forEach(one -> one.future().complete(result));
     }
 }

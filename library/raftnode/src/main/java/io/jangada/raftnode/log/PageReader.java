@@ -54,8 +54,10 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
             parts.failed().accept(failure);
             return;
         }
-        LOGGER.log(Level.ERROR, "old entries cannot be read, lagging members get a snapshot group="
-                + parts.config().group() + " index=" + from, failure);
+        LOGGER.log(parts.standing().level(Level.ERROR, "old entries cannot be read"),
+                "old entries cannot be read, lagging members get a snapshot group="
+                        + parts.config().group() + " index=" + from,
+                failure);
         parts.standing().failedToRead(parts.host().loops().clock().nanos());
         unreadable.accept(applied);
         parts.storage().pages().loaded(List.of());

@@ -6,6 +6,7 @@ import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.loops.LogLevels;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -28,12 +29,13 @@ public final class Standing {
 
     private final long group;
     private final long member;
+    private final LogLevels levels;
     private final CopyOnWriteArrayList<RaftObserver> observers = new CopyOnWriteArrayList<>();
     private long term;
     private RoleName role = RoleName.FOLLOWER;
     private boolean stopped;
-    private Optional<Throwable> failure = Optional.empty();
     /* Written by the node loop, read by any thread. */
+    private volatile Optional<Throwable> failure = Optional.empty();
     private volatile long leader;
     private volatile boolean logFull;
     private volatile boolean stateFull;
@@ -43,6 +45,7 @@ public final class Standing {
     private volatile ConfState confState;
     private volatile Electorate electorate;
     private volatile boolean removed;
+    private volatile boolean asleep;
     private volatile boolean hasHeardRival;
     private volatile OptionalLong unreadableNanos = OptionalLong.empty();
 
@@ -50,13 +53,20 @@ public final class Standing {
      * Starts as a follower without a leader, in {@code term}, with all entries up to {@code index}
      * applied.
      */
-    public Standing(long group, long member, long term, long index, ConfState confState) {
+    public Standing(long group, long member, long term, long index, ConfState confState,
+            LogLevels levels) {
+        this.levels = levels;
         this.group = group;
         this.member = member;
         this.term = term;
         this.confState = confState;
         electorate = electorate(index, confState);
         removed = isWithoutThis(confState);
+    }
+
+    /** For a group that logs each event at its own level. */
+    public Standing(long group, long member, long term, long index, ConfState confState) {
+        this(group, member, term, index, confState, LogLevels.UNCHANGED);
     }
 
     /* A member that joins gets its first membership with a snapshot that includes it. */
@@ -73,6 +83,20 @@ public final class Standing {
     /** The leader's ID; 0 if this member knows no leader. */
     public long leader() {
         return leader;
+    }
+
+    /** Whether the group neither ticks nor sends on this member; any thread. */
+    public boolean isAsleep() {
+        return asleep;
+    }
+
+    public void asleep(boolean now) {
+        asleep = now;
+    }
+
+    /** Calls {@link LogLevels#of} for this group; any thread. */
+    public Level level(Level level, String event) {
+        return levels.of(level, event, group);
     }
 
     /** The membership that the core uses. */
@@ -178,8 +202,9 @@ public final class Standing {
         }
         backlogFull = now;
         if (now) {
-            LOGGER.log(Level.WARNING, "the state machine lags, and the log is at its limit on the"
-                    + " disk group=" + group);
+            LOGGER.log(level(Level.WARNING, "the state machine lags"),
+                    "the state machine lags, and the log is at its limit on the"
+                            + " disk group=" + group);
         }
         return true;
     }
@@ -202,7 +227,8 @@ public final class Standing {
 
     public void leader(long now) {
         leader = now;
-        LOGGER.log(Level.INFO, "leader changed group={0} member={1} leader={2} term={3}", group,
+        LOGGER.log(level(Level.INFO, "leader changed"),
+                "leader changed group={0} member={1} leader={2} term={3}", group,
                 Long.toHexString(member), Long.toHexString(now), term);
         tell(one -> one.leaderChanged(now, term));
     }
@@ -238,10 +264,17 @@ public final class Standing {
             try {
                 Interrupts.clearAfter(() -> observer.stopped(failure));
             } catch (RuntimeException unexpected) {
-                LOGGER.log(Level.WARNING, "an observer has failed while it was told that the "
-                        + "group has stopped group=" + group, unexpected);
+                LOGGER.log(level(Level.WARNING, "an observer has failed"),
+                        "an observer has failed while it was told that the "
+                                + "group has stopped group=" + group,
+                        unexpected);
             }
         }
+    }
+
+    /** Whether a failure has stopped the group; any thread. */
+    public boolean hasFailed() {
+        return failure.isPresent();
     }
 
     /** Calls all observers; any thread. */

@@ -137,11 +137,12 @@ public final class Rejoin {
         isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
         if (!hasWarned && isStuck) {
             hasWarned = true;
-            LOGGER.log(Level.ERROR, "nobody can be elected any more: too many voters have lost"
-                    + " data, as after their disks were put back to copies that were not made"
-                    + " at the same moment. Begin a new cluster with the state of the member whose"
-                    + " log ends with the highest term, and then the highest index"
-                    + " group={0} voters={1} in-order={2}",
+            LOGGER.log(parts.standing().level(Level.ERROR, "nobody can be elected any more"),
+                    "nobody can be elected any more: too many voters have lost"
+                            + " data, as after their disks were put back to copies that were not made"
+                            + " at the same moment. Begin a new cluster with the state of the member whose"
+                            + " log ends with the highest term, and then the highest index"
+                            + " group={0} voters={1} in-order={2}",
                     parts.config().group(), conf.voters().size(), intactVoters);
         }
     }
@@ -170,8 +171,10 @@ public final class Rejoin {
     }
 
     private void change(long peer, ConfChangeType type, Bytes context) {
-        LOGGER.log(Level.INFO, "a member that lost data comes back group={0}"
-                + " member={1} step={2}", parts.config().group(), Long.toHexString(peer), type);
+        LOGGER.log(parts.standing().level(Level.INFO, "a member that lost data comes back"),
+                "a member that lost data comes back group={0}"
+                        + " member={1} step={2}",
+                parts.config().group(), Long.toHexString(peer), type);
         isChangePending = true;
         CompletableFuture<?> unusedEnd = changeMembership
                 .apply(new ConfChange.V2(ConfChangeTransition.AUTO,

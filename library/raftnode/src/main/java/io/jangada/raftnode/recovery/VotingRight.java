@@ -231,7 +231,8 @@ public final class VotingRight {
     }
 
     private void log(Level level, String what, String more) {
-        LOGGER.log(level, "%s group=%s member=%x state=%s%s".formatted(what, group, start.member(),
-                state, more));
+        LOGGER.log(standing.level(level, what),
+                "%s group=%s member=%x state=%s%s".formatted(what, group, start.member(),
+                        state, more));
     }
 }

@@ -1,0 +1,79 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import io.jangada.raftnode.membership.Standing;
+import java.util.Collection;
+
+/** The numbers of a host's groups in each state. The groups go on while the host counts them. Immutable. */
+public final class HostStatus {
+    private final int groups;
+    private final int leaders;
+    private final int leaderless;
+    private final int awake;
+    private final int abstaining;
+    private final int failed;
+
+    HostStatus(Collection<RunningNode<?>> nodes) {
+        int groups = 0;
+        int leaders = 0;
+        int leaderless = 0;
+        int awake = 0;
+        int abstaining = 0;
+        int failed = 0;
+        for (RunningNode<?> node : nodes) {
+            Standing standing = node.votingGroup().parts().standing();
+            if (node.isStopped()) {
+                failed += standing.hasFailed() ? 1 : 0;
+                continue;
+            }
+            long leader = standing.leader();
+            groups++;
+            leaders += leader == node.votingGroup().parts().memberId() ? 1 : 0;
+            leaderless += leader == 0 ? 1 : 0;
+            awake += standing.isAsleep() ? 0 : 1;
+            abstaining += node.votingGroup().votingRight().votes() ? 0 : 1;
+        }
+        this.groups = groups;
+        this.leaders = leaders;
+        this.leaderless = leaderless;
+        this.awake = awake;
+        this.abstaining = abstaining;
+        this.failed = failed;
+    }
+
+    /** The groups that run on this host. */
+    public int groups() {
+        return groups;
+    }
+
+    /** The running groups that this member leads. */
+    public int leaders() {
+        return leaders;
+    }
+
+    /** The running groups in which this member knows no leader. */
+    public int leaderless() {
+        return leaderless;
+    }
+
+    /** The running groups that tick. The others sleep until something happens in them. */
+    public int awake() {
+        return awake;
+    }
+
+    /** The running groups in which this member {@linkplain RaftStatus#votes may not vote} yet. */
+    public int abstaining() {
+        return abstaining;
+    }
+
+    /** The groups that a failure has stopped, and that you have not started again or removed. */
+    public int failed() {
+        return failed;
+    }
+
+    @Override
+    public String toString() {
+        return "groups=" + groups + " leaders=" + leaders + " leaderless=" + leaderless + " awake="
+                + awake + " abstaining=" + abstaining + " failed=" + failed;
+    }
+}
