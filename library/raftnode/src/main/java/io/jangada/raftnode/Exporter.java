@@ -42,7 +42,7 @@ record Exporter(GroupParts parts, RunningNode<?> node, StateMachine<?> machine) 
             CompletableFuture<?> unusedEnd = node
                     .read(Consistency.atLeast(applied), machine::snapshot)
                     .thenApplyAsync(taken -> write(file, state(taken), entries),
-                            parts.host().loops().background())
+                            parts.applyLoop()::executeBeside)
                     .thenAccept(tail -> done.complete(tail.summary(status.commit())))
                     .exceptionally(failure -> {
                         done.completeExceptionally(failure);

@@ -20,6 +20,7 @@ import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.LogBursts;
@@ -52,6 +53,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The open log, network and loops of a host, and the groups that run on them. {@link RaftHost} describes the methods that it forwards to
@@ -100,9 +102,12 @@ final class OpenHost {
                 from.tracing(), bursts);
         FileWork fileWork = new FileWork(from.loops().background());
         parts = new HostParts(from.clusterId(), from.memberId(), nodeLoop,
-                from.loops().loop("apply-" + Long.toHexString(from.memberId()), this::fail),
+                new ApplyPool(from.loops(), from.memberId(), from.applyThreads(), groups::size,
+                        this::fail),
                 from.disk(), new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax()),
-                new Turns(nodeLoop, fileWork, transport.network()::isCongested), snapshots,
+                new Turns(nodeLoop, fileWork, transport.network()::isCongested,
+                        from.applyThreads()),
+                snapshots,
                 new SnapshotSlots(nodeLoop, from.loops().clock()), transport.network(),
                 new HostPeers(transport.network(), from.memberId(), from.disk(),
                         peersDirectory(from)),
@@ -253,7 +258,7 @@ final class OpenHost {
                     closeAndLog("member's record", record);
                     parts.loops().background().execute(() -> {
                         closeAndLog("network", transport::close);
-                        parts.applyLoop().execute(() -> { // Runs after the last call of a state machine.
+                        parts.applyPool().whenDone(() -> {
                             endLoops();
                             closed.complete(null);
                         });
@@ -275,7 +280,9 @@ final class OpenHost {
     }
 
     private List<EventLoop> loops() {
-        return List.of(walLoop, parts.applyLoop(), parts.nodeLoop());
+        return Stream
+                .concat(Stream.of(walLoop, parts.nodeLoop()), parts.applyPool().threads().stream())
+                .toList();
     }
 
     private static CompletableFuture<Void> all(List<CompletableFuture<?>> futures) {
@@ -284,7 +291,7 @@ final class OpenHost {
 
     void close() {
         CompletableFuture<Void> end = closeAsync();
-        if (loops().stream().anyMatch(EventLoop::inLoop)) {
+        if (loops().stream().anyMatch(EventLoop::inLoop) || parts.applyPool().inBackground()) {
             return;
         }
         try {

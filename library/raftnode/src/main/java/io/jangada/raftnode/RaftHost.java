@@ -176,7 +176,7 @@ public final class RaftHost implements AutoCloseable {
         return opening.host().get().forces();
     }
 
-    /** As {@link #close}, without waiting. */
+    /** As {@link #close}, without waiting. The future completes after the last call of a state machine, however long that takes. */
     public CompletableFuture<Void> closeAsync() {
         return opening.end().map(OpenHost::closeAsync)
                 .orElseGet(() -> CompletableFuture.completedFuture(null));

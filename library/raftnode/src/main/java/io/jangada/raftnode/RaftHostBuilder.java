@@ -6,6 +6,7 @@ import io.jangada.network.Network;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
+import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
@@ -35,6 +36,7 @@ public final class RaftHostBuilder {
     private WalConfig wal = WalConfig.DEFAULT;
     private long logDiskBytesMax = 1L << 30;
     private int version = 1;
+    private int applyThreads = 1;
     private @Nullable DamagedLog damagedLog;
     private RaftMetrics metrics = RaftMetrics.NONE;
     private boolean tracing;
@@ -183,6 +185,23 @@ public final class RaftHostBuilder {
         return this;
     }
 
+    /**
+    * The number of threads that call the state machines. Default: 1, so the groups apply their commands one after the other.
+    *
+    * <p>With more threads, a group takes any free one, and restores snapshots in the background. Each state machine still gets one call at a
+    * time, in the log's order, and each call sees what the earlier ones have written. But data that several groups share must be thread-safe.
+    *
+    * @throws IllegalArgumentException if the value is below 1 or above 1,024
+    */
+    public RaftHostBuilder applyThreads(int value) {
+        if (value < 1 || value > ApplyPool.THREADS_MAX) {
+            throw new IllegalArgumentException(
+                    "applyThreads is " + value + ", not in [1, " + ApplyPool.THREADS_MAX + "]");
+        }
+        applyThreads = value;
+        return this;
+    }
+
     /** Default: {@link ThreadEventLoops}. */
     public RaftHostBuilder loops(EventLoops value) {
         loops = value;
@@ -289,6 +308,10 @@ public final class RaftHostBuilder {
 
     long logDiskBytesMax() {
         return logDiskBytesMax;
+    }
+
+    int applyThreads() {
+        return applyThreads;
     }
 
     int version() {

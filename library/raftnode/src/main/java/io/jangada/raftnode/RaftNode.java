@@ -210,9 +210,13 @@ public final class RaftNode<R> {
         running.whenSet(node -> node.addObserver(observer));
     }
 
-    /** Stops the group on this member. Open calls end as unknown or refused. The data stays. */
+    /**
+    * Stops the group on this member. Open calls end as unknown or refused. The data stays. The future completes when the last call of the
+    * state machine is over, and no snapshot of it is being written. You may then close its storage.
+    */
     public CompletableFuture<Void> stop() {
-        return running.get().stop();
+        RunningNode<R> node = running.get();
+        return node.stop().thenCompose(ignored -> node.released());
     }
 
     /** Proposes a command that carries this member's time of day. */

@@ -136,7 +136,7 @@ final class RunningNode<R> {
                 new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
                 new Laziness(() -> lazinessChanged(introductions)),
                 new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail),
-                new GuardedLoop(host.applyLoop(), stopped::get, this::fail), this::fail);
+                host.applyPool().newLoop(stopped::get, this::fail), this::fail);
         ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
                 this::ticked);
         proposer = new Proposer<>(parts, this::coreTerm, ticker, stopped::get);
@@ -341,6 +341,11 @@ final class RunningNode<R> {
     CompletableFuture<Void> stop() {
         end(Optional.empty());
         return ended;
+    }
+
+    /** Completes when the group has stopped and the last call of its state machine is over. Does not stop the group. */
+    CompletableFuture<Void> released() {
+        return ended.thenCompose(ignored -> parts.applyLoop().close());
     }
 
     private void begin() {

@@ -105,7 +105,7 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
 
     @Override
     public void done(List<StorageApply> applies, long index) {
-        applies.forEach(apply -> parts.host().applyLoop().dealtWith(apply.entries().size()));
+        applies.forEach(apply -> parts.host().applyPool().dealtWith(apply.entries().size()));
         parts.nodeLoop().execute(() -> {
             long bytes = 0;
             for (StorageApply apply : applies) {

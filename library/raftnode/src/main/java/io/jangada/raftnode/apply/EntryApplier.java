@@ -17,6 +17,7 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.gossip.SkippedEntries;
+import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotFile;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     private record Wait(long index, Waiter waiter) {}
 
     private final StateMachine<R> machine;
-    private final Executor loop;
+    private final ApplyLoop loop;
     private final GroupLimits limits;
     private final SkippedEntries skipped;
     private final Listener<R> listener;
@@ -113,7 +113,7 @@ public final class EntryApplier<R> implements AppliedIndex {
      */
     private volatile long applied;
 
-    public EntryApplier(StateMachine<R> machine, Executor loop, GroupLimits limits, long applied,
+    public EntryApplier(StateMachine<R> machine, ApplyLoop loop, GroupLimits limits, long applied,
             SkippedEntries skipped, Listener<R> listener, Timeline timeline) {
         this.timeline = timeline;
         this.machine = machine;
@@ -191,9 +191,12 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
     }
 
-    /** Calls {@code then} with a snapshot of the state, on the apply loop. */
+    /** Takes a snapshot of the state on the apply loop, and calls {@code then} with it in the background. */
     public void takeState(Consumer<StateSnapshot> then) {
-        loop.execute(() -> then.accept(machine.snapshot()));
+        loop.execute(() -> {
+            StateSnapshot state = machine.snapshot();
+            loop.executeBeside(() -> then.accept(state));
+        });
     }
 
     /** Frees the memory that large batches and many waiters have needed. Any thread. */
@@ -215,10 +218,15 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     private void drain() {
         scheduled.set(false);
+        long before = applied;
         while (!blocked) {
             if (current != null) {
                 applyCurrent(current);
                 continue;
+            }
+            if (applied > before && !inbox.isEmpty()) {
+                wake(); // Otherwise a group that always has entries would keep its thread.
+                return;
             }
             Work next = inbox.poll();
             if (next == null) {
@@ -346,17 +354,34 @@ public final class EntryApplier<R> implements AppliedIndex {
     private void restoreNow(SnapshotFile file, Runnable then) {
         flush();
         AppliedState at = new AppliedState(file.id(), file.confState());
-        if (at.index() > applied) {
-            try (InputStream in = file.open()) {
-                machine.restore(at, in);
-            } catch (IOException e) {
-                throw new UncheckedIOException("the snapshot " + file + " cannot be restored", e);
-            }
-            reached = at.index();
-            applied = reached;
-            skipped.restored(applied);
-            listener.restored(at);
+        if (at.index() <= applied) {
+            then.run();
+        } else if (loop.mayRestoreAside(applied > 0)) {
+            blocked = true;
+            loop.restoreAside(() -> replaceState(file, at), () -> {
+                blocked = false;
+                restored(at, then);
+                drain();
+            });
+        } else {
+            replaceState(file, at);
+            restored(at, then);
         }
+    }
+
+    private void replaceState(SnapshotFile file, AppliedState at) {
+        try (InputStream in = file.open()) {
+            machine.restore(at, in);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the snapshot " + file + " cannot be restored", e);
+        }
+    }
+
+    private void restored(AppliedState at, Runnable then) {
+        reached = at.index();
+        applied = reached;
+        skipped.restored(applied);
+        listener.restored(at);
         flush();
         then.run();
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers this member's commands and changes of membership, and gives them to the node. {@link ApplyAnswers} completes their futures.
@@ -33,8 +34,11 @@ public final class Proposer<R> {
     private final long timeoutTicks;
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
-    /** Whether the apply loop completes futures of this group now. Apply loop. */
-    private boolean isAnswering;
+    /**
+    * The thread on which the apply loop completes futures of this group now. Any thread reads it, but only to compare it with itself, so
+    * an outdated value does no harm.
+    */
+    private @Nullable Thread answering;
     /** Whether the callbacks of these futures have made proposals. Apply loop. */
     private boolean hasEnqueued;
 
@@ -97,7 +101,7 @@ public final class Proposer<R> {
     }
 
     private void submit(Node node, Proposal proposal) {
-        if (parts.host().applyLoop().inLoop() && isAnswering) {
+        if (Thread.currentThread() == answering) {
             node.enqueue(proposal);
             hasEnqueued = true;
         } else {
@@ -113,12 +117,12 @@ public final class Proposer<R> {
      * loop, each would get messages of its own. Apply loop.
      */
     void beginAnswers() {
-        isAnswering = true;
+        answering = Thread.currentThread();
     }
 
     /** Lets {@code node} take the proposals that the callbacks have made. Apply loop. */
     void endAnswers(Node node) {
-        isAnswering = false;
+        answering = null;
         if (hasEnqueued) {
             hasEnqueued = false;
             node.flush();

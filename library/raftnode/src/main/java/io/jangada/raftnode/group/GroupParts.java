@@ -9,6 +9,7 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.snapshots.Snapshots;
@@ -31,14 +32,14 @@ import java.util.function.Consumer;
  * @param timeline the steps of the latest requests
  * @param laziness whether this member may learn of commits late
  * @param nodeLoop the host's node loop; drops tasks after the group has stopped
- * @param applyLoop the host's apply loop; drops tasks after the group has stopped
+ * @param applyLoop the group's apply loop; drops tasks after the group has stopped
  * @param failed stops the group for good; any thread
  */
 public record GroupParts(GroupConfig config, HostParts host, GroupStorage storage,
         Snapshots snapshots,
         GroupPeers peers, Standing standing, Timeline timeline, Laziness laziness,
         Executor nodeLoop,
-        Executor applyLoop,
+        ApplyLoop applyLoop,
         Consumer<Throwable> failed) {
 
     /** The entry before the first one in the log of a new group. */

@@ -5,6 +5,7 @@ import io.jangada.network.Network;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
+import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.wal.SnapshotStore;
@@ -17,7 +18,7 @@ import java.util.random.RandomGenerator;
  * @param clusterId the cluster's ID
  * @param memberId this member's ID
  * @param nodeLoop the loop that owns the cores
- * @param applyLoop the loop that owns the state machines
+ * @param applyPool the threads that call the state machines
  * @param disk has all files
  * @param writer writes the log
  * @param turns lets groups apply, send and read old entries in turns; for the node loop
@@ -33,7 +34,7 @@ import java.util.random.RandomGenerator;
  * @param slabs memory for the logs; for the node loop
  * @param logMemory limits the logs in memory
  */
-public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, EventLoop applyLoop,
+public record HostParts(long clusterId, long memberId, EventLoop nodeLoop, ApplyPool applyPool,
         Disk disk, WalWriter writer, Turns turns,
         SnapshotStore snapshots, SnapshotSlots snapshotSlots, Network network,
         HostPeers peers, EventLoops loops,

@@ -40,6 +40,8 @@ public final class Turns {
      * The waiting groups, by need. No line is empty, and a line moves to the end when it is served.
      */
     private final Map<Need, SequencedSet<Place>> lines = new LinkedHashMap<>();
+    /** The most that one group counts towards the limit. So groups whose state machines hang reach the limit only if they hold all threads. */
+    private final long threadBytes;
     private long applyingBytes;
     /** Whether a turn runs, or a task will begin one. */
     private boolean isBusy;
@@ -52,12 +54,19 @@ public final class Turns {
      */
     private int openSteps;
 
+    /** Turns for a host with one apply thread. */
+    public Turns(Executor nodeLoop, Executor background, LongPredicate isCongested) {
+        this(nodeLoop, background, isCongested, 1);
+    }
+
     /**
      * Turns for which no group waits yet.
      *
      * @param isCongested whether many entries wait for the link to a peer
      */
-    public Turns(Executor nodeLoop, Executor background, LongPredicate isCongested) {
+    public Turns(Executor nodeLoop, Executor background, LongPredicate isCongested,
+            int applyThreads) {
+        threadBytes = Math.ceilDiv(APPLYING_BYTES_MAX, applyThreads);
         this.nodeLoop = nodeLoop;
         this.background = background;
         this.isCongested = isCongested;
@@ -128,14 +137,17 @@ public final class Turns {
 
         /** Records that the group's entries in the apply loop's queue have grown by {@code change}, which may be negative. */
         public void addApplying(long change) {
+            applyingBytes -= Math.min(ownApplyingBytes, threadBytes);
             ownApplyingBytes += change;
-            applyingBytes += change;
+            applyingBytes += Math.min(ownApplyingBytes, threadBytes);
             look();
         }
 
         /** Whether committed entries may have to wait long for the apply loop. */
         public boolean isApplyLoopBehind() {
-            return applyingBytes >= APPLYING_BYTES_MAX / 2 || lines.containsKey(APPLY);
+            return ownApplyingBytes >= threadBytes / 2
+                    || applyingBytes >= APPLYING_BYTES_MAX - threadBytes / 2
+                    || lines.containsKey(APPLY);
         }
 
         /** Records that the group has stopped. The apply loop drops its entries. */

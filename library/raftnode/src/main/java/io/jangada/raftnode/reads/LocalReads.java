@@ -208,7 +208,7 @@ public final class LocalReads {
         CompletableFuture<?> unusedEnd = permit
                 .whenComplete((ignored, failure) -> waitingCount.decrementAndGet());
         if (applier.index() >= index) {
-            parts.host().applyLoop().execute(() -> permit(permit));
+            parts.applyLoop().executeAlways(() -> permit(permit));
         } else {
             parts.host().nodeLoop().execute(() -> waitFor(index, permit));
         }

@@ -57,7 +57,7 @@ public final class Snapshots implements SnapshotSource {
     /** The operations of the group that its snapshots need. Any thread may call them. */
     public interface Group {
         /**
-         * Takes the state machine's state on the apply loop, and calls {@code then} with it there.
+         * Takes the state machine's state on the apply loop, and calls {@code then} with it in the background.
          */
         void takeState(Consumer<StateSnapshot> then);
 
@@ -271,7 +271,7 @@ public final class Snapshots implements SnapshotSource {
 
     private void begin(boolean fileWanted) {
         slots.take(group, () -> owner()
-                .takeState(state -> background.execute(() -> write(state, fileWanted))));
+                .takeState(state -> write(state, fileWanted)));
     }
 
     /**

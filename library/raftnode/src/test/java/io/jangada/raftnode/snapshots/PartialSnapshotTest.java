@@ -21,6 +21,7 @@ import io.jangada.raftnode.host.LogMemory;
 import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.recovery.MemberFile;
@@ -65,14 +66,15 @@ class PartialSnapshotTest {
         MemberFile member = new MemberFile(SlotFile.open(disk, Path.of("/member/wal/member"),
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
                 failure -> {});
-        partial = new PartialSnapshot(new HostParts(7, 1, loop, loop, disk,
-                new WalWriter(wal, loop, instruments, Long.MAX_VALUE),
-                new Turns(loop, loop, peer -> false), store,
-                new SnapshotSlots(loop, loops.clock()), network,
-                new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
-                new FileWork(loops.background()), instruments,
-                random, member,
-                new SlabPool(0), new LogMemory(Long.MAX_VALUE, () -> 1)));
+        partial = new PartialSnapshot(
+                new HostParts(7, 1, loop, new ApplyPool(loops, 1, 1, () -> 1, thrown -> {}), disk,
+                        new WalWriter(wal, loop, instruments, Long.MAX_VALUE),
+                        new Turns(loop, loop, peer -> false), store,
+                        new SnapshotSlots(loop, loops.clock()), network,
+                        new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
+                        new FileWork(loops.background()), instruments,
+                        random, member,
+                        new SlabPool(0), new LogMemory(Long.MAX_VALUE, () -> 1)));
     }
 
     @Test

@@ -1,0 +1,139 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.loops;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The apply loop of one group. It runs its tasks in order and one at a time, on the threads of an {@link ApplyPool}. Each task sees what the
+ * earlier ones have written. A turn on a thread covers the tasks that wait when it begins; then the other groups come first.
+ *
+ * <p>Thread-safe: the caller that adds the only task asks for a turn, and a turn that leaves tasks asks for the next one.
+ */
+public final class ApplyLoop implements Executor {
+    private record Restore(Runnable work, Runnable then) {}
+
+    private final ApplyPool pool;
+    /** Runs a task in place, unless the group has stopped. */
+    private final GuardedLoop guard;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    /** The tasks that wait, and those of the current turn. A restore in the background counts as one. */
+    private final AtomicInteger taskCount = new AtomicInteger();
+    /** The work that may be inside the state machine. Tasks that wait do not count: a stop drops them. */
+    private final WorkCount calls = new WorkCount();
+    private final Runnable turn = this::runTurn;
+    /** The restore that the current task has asked for. Belongs to the turn. */
+    private @Nullable Restore aside;
+
+    ApplyLoop(ApplyPool pool, GuardedLoop guard) {
+        this.pool = pool;
+        this.guard = guard;
+    }
+
+    /** Runs {@code task} after all earlier tasks, unless the group has stopped by then. If it throws, the group stops. */
+    @Override
+    public void execute(Runnable task) {
+        executeAlways(() -> guard.execute(task));
+    }
+
+    /** Like {@link #execute}, but also after the group has stopped. Then {@code task} must not use the state machine. */
+    public void executeAlways(Runnable task) {
+        tasks.add(task);
+        if (taskCount.getAndIncrement() == 0) {
+            pool.unfinished().begin();
+            pool.apply(turn);
+        }
+    }
+
+    /**
+     * Whether the group may use {@link #restoreAside}.
+     *
+     * @param hasState whether the state machine has been initialized or restored, or has recovered a state
+     */
+    public boolean mayRestoreAside(boolean hasState) {
+        return pool.mayRestoreAside(hasState);
+    }
+
+    /**
+     * Runs {@code work} in the background when the current task has ended, and then {@code then} on this loop. All other tasks of this loop
+     * wait for both, and hold no thread meanwhile. Only a task of this loop may call this, and only once.
+     */
+    public void restoreAside(Runnable work, Runnable then) {
+        aside = new Restore(work, then);
+    }
+
+    /** Runs {@code task} in the background, beside this loop. It may use a snapshot of the state: {@link #close} waits for it. */
+    public void executeBeside(Runnable task) {
+        calls.begin();
+        pool.unfinished().begin();
+        try {
+            pool.background(() -> {
+                try {
+                    task.run();
+                } finally {
+                    endBeside();
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            endBeside();
+            throw closed;
+        }
+    }
+
+    private void endBeside() {
+        calls.end();
+        pool.unfinished().end();
+    }
+
+    /** Completes when the last call of the state machine is over. The group must have stopped. This waits for no other group. */
+    public CompletableFuture<Void> close() {
+        return calls.close();
+    }
+
+    private void runTurn() {
+        int dueCount = taskCount.get();
+        int count = 0;
+        while (count < dueCount && aside == null) {
+            run(tasks.remove());
+            count++;
+        }
+        endTurn(count);
+    }
+
+    private void endTurn(int doneCount) {
+        Restore restore = aside;
+        if (restore != null) {
+            aside = null;
+            taskCount.addAndGet(1 - doneCount);
+            pool.restore(() -> runAside(restore));
+        } else if (taskCount.addAndGet(-doneCount) > 0) {
+            pool.apply(turn);
+        } else {
+            pool.unfinished().end();
+        }
+    }
+
+    private void runAside(Restore restore) {
+        run(() -> guard.execute(restore.work()));
+        pool.apply(() -> {
+            run(() -> guard.execute(restore.then()));
+            endTurn(1);
+        });
+    }
+
+    private void run(Runnable task) {
+        calls.begin();
+        try {
+            Interrupts.clearAfter(task);
+        } catch (Throwable thrown) { // As on any loop. The groups must stop before the next task runs.
+            pool.failed(thrown);
+        } finally {
+            calls.end();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.loops;
+
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.EventLoops;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The threads that call the state machines of a host (docs/apply-threads.md). Each group has an {@link ApplyLoop}, which takes any free
+ * thread when it has tasks. Thread-safe.
+ */
+public final class ApplyPool {
+    /** The greatest number of threads. */
+    public static final int THREADS_MAX = 1_024;
+
+    private final List<EventLoop> threads;
+    private final Executor applies;
+    private final Executor restores;
+    private final Executor background;
+    private final IntSupplier groupCount;
+    private final Consumer<Throwable> failed;
+    private final WorkCount unfinished = new WorkCount();
+    /** The background threads that run a task of this pool now. */
+    private final Set<Thread> borrowed = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Starts the threads.
+     *
+     * @param groupCount the number of the host's groups; any thread may call it
+     * @param failed gets the errors that concern more than one group, such as a full heap
+     */
+    public ApplyPool(EventLoops loops, long memberId, int threadCount, IntSupplier groupCount,
+            Consumer<Throwable> failed) {
+        String name = "apply-" + Long.toHexString(memberId);
+        threads = IntStream.rangeClosed(1, threadCount)
+                .mapToObj(
+                        number -> loops.loop(threadCount == 1 ? name : name + "-" + number, failed))
+                .toList();
+        applies = threadCount == 1 ? threads.getFirst() : new Workers(threads);
+        background = loops.background();
+        restores = new Workers(Collections.nCopies(threadCount, background));
+        this.groupCount = groupCount;
+        this.failed = failed;
+    }
+
+    /**
+     * Creates the loop of one more group.
+     *
+     * @param groupFailed stops the group if one of its tasks throws
+     */
+    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed) {
+        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed));
+    }
+
+    /** The loops that own the pool's threads. The host closes them. */
+    public List<EventLoop> threads() {
+        return threads;
+    }
+
+    /** Whether the caller is a background task for which {@link #whenDone} waits. */
+    public boolean inBackground() {
+        return borrowed.contains(Thread.currentThread());
+    }
+
+    /** See {@link EventLoop#dealtWith}. A pool of several threads ignores it, since the thread's next task may be of any group. */
+    public void dealtWith(int count) {
+        if (threads.size() == 1) {
+            threads.getFirst().dealtWith(count);
+        }
+    }
+
+    /** Runs {@code task} on one of the threads, after the last call of a state machine. All groups must have stopped. */
+    public void whenDone(Runnable task) {
+        CompletableFuture<?> unusedEnd = unfinished.close()
+                .thenRun(() -> threads.getFirst().execute(task));
+    }
+
+    /*
+     * A host with one thread promises that this thread makes all calls after a state machine's first restore. So its state machines may share
+     * data without locks. A single group has nobody to make way for.
+     */
+    boolean mayRestoreAside(boolean hasState) {
+        return threads.size() > 1 || (!hasState && groupCount.getAsInt() > 1);
+    }
+
+    WorkCount unfinished() {
+        return unfinished;
+    }
+
+    void apply(Runnable turn) {
+        applies.execute(turn);
+    }
+
+    void restore(Runnable task) {
+        restores.execute(() -> borrow(task));
+    }
+
+    void background(Runnable task) {
+        background.execute(() -> borrow(task));
+    }
+
+    private void borrow(Runnable task) {
+        borrowed.add(Thread.currentThread());
+        try {
+            task.run();
+        } finally {
+            borrowed.remove(Thread.currentThread());
+        }
+    }
+
+    void failed(Throwable cause) {
+        failed.accept(cause);
+    }
+}
