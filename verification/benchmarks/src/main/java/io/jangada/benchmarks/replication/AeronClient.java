@@ -2,6 +2,7 @@
 package io.jangada.benchmarks.replication;
 
 import io.aeron.cluster.client.AeronCluster;
+import io.jangada.benchmarks.load.Completion;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.replication;
 
+import io.jangada.benchmarks.load.Beginnings;
+import io.jangada.benchmarks.load.Completion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

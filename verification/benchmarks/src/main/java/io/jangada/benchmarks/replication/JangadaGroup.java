@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.replication;
 
+import io.jangada.benchmarks.load.Beginnings;
+import io.jangada.benchmarks.load.Completion;
+import io.jangada.benchmarks.load.JangadaCount;
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
@@ -26,30 +28,7 @@ final class JangadaGroup implements ReplicatedGroup {
     private final List<Running> members;
     private final Bytes payload;
 
-    private record Running(RaftNode<Long> node, Count count) {}
-
-    /** A state machine that counts commands. */
-    private static final class Count implements MemoryState<Long> {
-        /** Written by the apply loop, read by any thread. */
-        private volatile long commands;
-
-        @Override
-        public Long apply(Bytes command) {
-            long counted = commands + 1;
-            commands = counted;
-            return counted;
-        }
-
-        @Override
-        public Bytes save() {
-            return Bytes.utf8(Long.toString(commands));
-        }
-
-        @Override
-        public void load(Bytes saved) {
-            commands = Long.parseLong(saved.toUtf8());
-        }
-    }
+    private record Running(RaftNode<Long> node, JangadaCount count) {}
 
     private JangadaGroup(List<RaftHost> hosts, List<Running> members, Bytes payload) {
         this.hosts = List.copyOf(hosts);
@@ -72,7 +51,7 @@ final class JangadaGroup implements ReplicatedGroup {
             GroupConfig config = GroupConfig.builder(1, GroupStart.NEW, members).build();
             List<Running> running = new ArrayList<>();
             for (RaftHost host : hosts) {
-                Count count = new Count();
+                JangadaCount count = new JangadaCount();
                 running.add(new Running(host.start(config, new MemoryStateMachine<>(count)),
                         count));
             }
@@ -94,7 +73,7 @@ final class JangadaGroup implements ReplicatedGroup {
 
     @Override
     public long[] applied() {
-        return members.stream().mapToLong(one -> one.count().commands).toArray();
+        return members.stream().mapToLong(one -> one.count().commands()).toArray();
     }
 
     @Override

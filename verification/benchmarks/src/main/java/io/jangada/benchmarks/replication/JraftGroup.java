@@ -1,16 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.replication;
 
-import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
-import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.jangada.benchmarks.load.Beginnings;
+import io.jangada.benchmarks.load.Completion;
+import io.jangada.benchmarks.load.JraftCount;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,26 +27,7 @@ final class JraftGroup implements ReplicatedGroup {
     private final List<Running> members;
     private final byte[] payload;
 
-    private record Running(RaftGroupService service, Node node, Count count) {}
-
-    /** A state machine that counts commands. */
-    private static final class Count extends StateMachineAdapter {
-        /** Written by the applying thread, read by any thread. */
-        private volatile long commands;
-
-        @Override
-        public void onApply(Iterator committed) {
-            while (committed.hasNext()) {
-                long counted = commands + 1;
-                commands = counted;
-                Closure done = committed.done();
-                if (done != null) {
-                    done.run(Status.OK());
-                }
-                committed.next();
-            }
-        }
-    }
+    private record Running(RaftGroupService service, Node node, JraftCount count) {}
 
     private JraftGroup(List<Running> members, byte[] payload) {
         this.members = List.copyOf(members);
@@ -63,7 +43,7 @@ final class JraftGroup implements ReplicatedGroup {
         try {
             for (PeerId peer : peers) {
                 Path home = Files.createDirectories(directory.resolve("member" + peer.getPort()));
-                Count count = new Count();
+                JraftCount count = new JraftCount();
                 RaftGroupService service = new RaftGroupService("benchmark", peer,
                         options(home, peers, count));
                 members.add(new Running(service, service.start(), count));
@@ -76,7 +56,7 @@ final class JraftGroup implements ReplicatedGroup {
         }
     }
 
-    private static NodeOptions options(Path home, List<PeerId> peers, Count count) {
+    private static NodeOptions options(Path home, List<PeerId> peers, JraftCount count) {
         NodeOptions options = new NodeOptions();
         options.setInitialConf(new Configuration(peers));
         options.setElectionTimeoutMs(ELECTION_TIMEOUT_MILLIS);
@@ -95,7 +75,7 @@ final class JraftGroup implements ReplicatedGroup {
 
     @Override
     public long[] applied() {
-        return members.stream().mapToLong(one -> one.count().commands).toArray();
+        return members.stream().mapToLong(one -> one.count().commands()).toArray();
     }
 
     @Override

@@ -1,63 +1,38 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.replication;
 
+import io.jangada.benchmarks.load.Beginnings;
+import io.jangada.benchmarks.load.Completion;
+import io.jangada.benchmarks.load.Proposer;
+import io.jangada.benchmarks.load.RatisCount;
+import io.jangada.benchmarks.load.RatisProposer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * A group of Apache Ratis over gRPC, with its log on disk and default options, without snapshots.
  * Proposals go directly to the leader's server in this JVM, without a client connection.
- * Thread-safe: an atomic counter numbers the calls.
+ * Thread-safe: immutable.
  */
 final class RatisGroup implements ReplicatedGroup {
-    private final RaftGroupId groupId;
     private final List<Running> members;
-    private final Message payload;
-    private final ClientId client = ClientId.randomId();
-    private final AtomicLong calls = new AtomicLong();
+    private final Proposer proposer;
 
-    private record Running(RaftServer server, Count count) {}
-
-    /** A state machine that counts commands. */
-    private static final class Count extends BaseStateMachine {
-        /** Written by the applying thread, read by any thread. */
-        private volatile long commands;
-
-        @Override
-        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-            long counted = commands + 1;
-            commands = counted;
-            LogEntryProto entry = transaction.getLogEntry();
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            return CompletableFuture.completedFuture(Message.EMPTY);
-        }
-    }
+    private record Running(RaftServer server, RatisCount count) {}
 
     private RatisGroup(RaftGroupId groupId, List<Running> members, byte[] payload) {
-        this.groupId = groupId;
         this.members = List.copyOf(members);
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(payload);
-        this.payload = Message.valueOf(bytes);
+        proposer = new RatisProposer(members.getFirst().server(), groupId, payload);
     }
 
     static RatisGroup open(Path directory, byte[] payload)
@@ -72,7 +47,7 @@ final class RatisGroup implements ReplicatedGroup {
         List<Running> members = new ArrayList<>();
         try {
             for (RaftPeer peer : peers) {
-                Count count = new Count();
+                RatisCount count = new RatisCount();
                 RaftServer server = RaftServer.newBuilder()
                         .setServerId(peer.getId())
                         .setGroup(group)
@@ -110,27 +85,12 @@ final class RatisGroup implements ReplicatedGroup {
 
     @Override
     public void propose(Completion completion) {
-        RaftServer leader = members.getFirst().server();
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(leader.getId())
-                .setGroupId(groupId)
-                .setCallId(calls.incrementAndGet())
-                .setMessage(payload)
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-        try {
-            CompletableFuture<?> unusedEnd = leader.submitClientRequestAsync(request)
-                    .whenComplete((reply, failure) -> completion
-                            .completed(failure == null && reply.isSuccess()));
-        } catch (IOException refused) {
-            completion.completed(false);
-        }
+        proposer.propose(completion);
     }
 
     @Override
     public long[] applied() {
-        return members.stream().mapToLong(one -> one.count().commands).toArray();
+        return members.stream().mapToLong(one -> one.count().commands()).toArray();
     }
 
     @Override

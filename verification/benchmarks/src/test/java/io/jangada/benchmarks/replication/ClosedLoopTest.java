@@ -4,6 +4,8 @@ package io.jangada.benchmarks.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.benchmarks.load.ClosedLoop;
+import io.jangada.benchmarks.load.Completion;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;

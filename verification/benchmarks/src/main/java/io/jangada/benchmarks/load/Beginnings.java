@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.replication;
+package io.jangada.benchmarks.load;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Helpers for starting a group: they find free ports and the leader. Stateless. */
-final class Beginnings {
+public final class Beginnings {
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_MILLIS = 20;
 
@@ -21,7 +21,7 @@ final class Beginnings {
      * Returns {@code count} ports of the loopback address on which nobody was listening a moment
      * ago.
      */
-    static List<Integer> freePorts(int count) throws IOException {
+    public static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
@@ -40,7 +40,7 @@ final class Beginnings {
      *
      * @throws IOException if there is none within 30 s
      */
-    static <M> List<M> leaderFirst(List<M> members, Function<M, Boolean> leads)
+    public static <M> List<M> leaderFirst(List<M> members, Function<M, Boolean> leads)
             throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
         while (System.nanoTime() - begunNanos < LEADER_NANOS) {

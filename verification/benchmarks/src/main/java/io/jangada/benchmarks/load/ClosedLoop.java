@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.replication;
+package io.jangada.benchmarks.load;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -12,13 +12,13 @@ import org.HdrHistogram.Recorder;
  * Keeps a fixed number of proposals open. The thread that delivers a result makes the next
  * proposal. The first proposal that is not applied ends the run as failed. Thread-safe.
  */
-final class ClosedLoop {
+public final class ClosedLoop {
     private static final long LATENCY_NANOS_MAX = TimeUnit.SECONDS.toNanos(600);
     private static final int DIGITS = 3;
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_MILLIS = 5;
 
-    private final ReplicatedGroup group;
+    private final Proposer group;
     private final Recorder latencyNanos = new Recorder(1, LATENCY_NANOS_MAX, DIGITS);
     private final AtomicInteger open = new AtomicInteger();
     private final LongAdder completed = new LongAdder();
@@ -27,23 +27,23 @@ final class ClosedLoop {
     /** Written by the threads that deliver results, read by the main thread. */
     private volatile boolean refused;
 
-    ClosedLoop(ReplicatedGroup group) {
+    public ClosedLoop(Proposer group) {
         this.group = group;
     }
 
-    void start(int inFlight) {
+    public void start(int inFlight) {
         for (int i = 0; i < inFlight; i++) {
             new Slot().next();
         }
     }
 
     /** The latencies since the last call. Main thread. */
-    Histogram latencyNanos() {
+    public Histogram latencyNanos() {
         return latencyNanos.getIntervalHistogram();
     }
 
     /** The number of applied proposals since the start. */
-    long completed() {
+    public long completed() {
         return completed.sum();
     }
 
@@ -52,7 +52,7 @@ final class ClosedLoop {
      *
      * @throws IOException if one was not applied, or is still open after 30 s
      */
-    void stop() throws IOException, InterruptedException {
+    public void stop() throws IOException, InterruptedException {
         stopped = true;
         long begunNanos = System.nanoTime();
         while (open.get() > 0) {
