@@ -119,6 +119,25 @@ final class SharedLogTest {
         assertThat(segments()).isLessThan(SEGMENTS_MAX);
     }
 
+    @Test
+    void quietGroupsMakeNoSnapshotsWhenABusyOneFillsTheLog() throws IOException {
+        cluster = new Cluster(1, group -> group);
+        cluster.hostOptions = host -> host.logDiskBytesMax(16 << 16);
+        cluster.start(1, GroupStart.NEW, new Journal().keepState());
+        List<RaftNode<Integer>> seldom = new ArrayList<>();
+        for (long group = 2; group <= 30; group++) {
+            seldom.add(cluster.startGroup(1, group, GroupStart.NEW).node());
+            cluster.result(seldom.getLast().propose(Journal.line("seldom")));
+        }
+
+        for (int i = 0; i < 400; i++) {
+            write(1);
+            assertThat(segments()).isLessThanOrEqualTo(16 + 4);
+        }
+
+        assertThat(seldom).filteredOn(node -> node.status().firstIndex() > 2).hasSizeLessThan(3);
+    }
+
     private void write(int lines) {
         for (int i = 0; i < lines; i++) {
             assertThat(cluster.propose(1, LARGE)).isInstanceOf(ProposalResult.Applied.class);

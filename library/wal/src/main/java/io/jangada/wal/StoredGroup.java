@@ -90,7 +90,7 @@ public final class StoredGroup {
     }
 
     /** The size of the live entries' records, or a little more. */
-    synchronized long bytes() {
+    public synchronized long bytes() {
         return entries.bytes();
     }
 

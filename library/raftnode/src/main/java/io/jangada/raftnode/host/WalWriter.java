@@ -54,6 +54,7 @@ public final class WalWriter {
     private final EventLoop loop;
     private final Instruments instruments;
     private final long closedBytesMax;
+    private final LogHolders logHolders;
     private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -84,6 +85,7 @@ public final class WalWriter {
     public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
         this.closedBytesMax = closedBytesMax;
         this.wal = wal;
+        logHolders = new LogHolders(wal, closedBytesMax);
         this.loop = loop;
         this.instruments = instruments;
     }
@@ -337,11 +339,12 @@ public final class WalWriter {
     private void purge() throws WalException {
         boolean hasGrown = wal.closedBytes() != closedBytes;
         wal.purge();
+        logHolders.purged(hasGrown);
         boolean isNews = hasGrown || wal.closedBytes() != closedBytes;
         closedBytes = wal.closedBytes();
         isOverLimit = closedBytes > closedBytesMax;
         if (isOverLimit && isNews) {
-            Map<Long, Long> holders = wal.oldestHolders();
+            Map<Long, Long> holders = logHolders.choose();
             for (WalClient client : clients.keySet()) {
                 Long index = holders.get(client.group());
                 if (index != null) {
