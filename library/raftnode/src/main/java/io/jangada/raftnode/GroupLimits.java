@@ -18,7 +18,7 @@ package io.jangada.raftnode;
  *     of this size. If the last snapshot file is large, the log first grows on the disk to a quarter
  *     of that size, or of the group's share of {@link RaftHostBuilder#logDiskBytesMax} if that is less.
  *     If the groups of a host together would take more than
- *     an eighth of the heap, each gets less
+ *     an eighth of the heap, each gets less, according to how much it writes
  * @param appendBytesMax the size of the entries in one message to a follower; a single entry
  *     may exceed it (etcd: maxSizePerMsg); at most 64 MiB
  */

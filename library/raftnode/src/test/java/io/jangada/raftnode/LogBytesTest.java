@@ -4,6 +4,7 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.host.LogMemory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -73,7 +74,7 @@ final class LogBytesTest {
     }
 
     @Test
-    void theMoreGroupsAHostHasTheLessOfEachLogStaysInMemory() throws Exception {
+    void idleGroupsTakeNothingFromTheLogOfABusyOne() throws Exception {
         Cluster cluster = Cluster.of(1);
         long groups = Runtime.getRuntime().maxMemory() / 8 / (2 * LogMemory.GROUP_BYTES_MIN);
         for (long group = 2; group <= groups; group++) {
@@ -83,7 +84,31 @@ final class LogBytesTest {
         for (int i = 0; i < 400; i++) {
             cluster.propose(1, LARGE);
         }
-        assertThat(cluster.node(1).status().firstIndex()).isGreaterThan(100);
+        assertThat(cluster.node(1).status().firstIndex()).isEqualTo(2);
+        assertThat(cluster.logBytes(1)).isGreaterThan(400L * LARGE.length());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aQuietLogLeavesMemoryIfTheHostHasOtherGroups(boolean hasOthers) throws Exception {
+        Cluster cluster = Cluster.of(3);
+        for (long id = 1; hasOthers && id <= 3; id++) {
+            cluster.startGroup(id, 2, GroupStart.NEW);
+        }
+        long leader = cluster.awaitLeader();
+        long away = leader % 3 + 1;
+        cluster.propose(leader, "first");
+        cluster.stop(away);
+        for (int i = 0; i < 80; i++) {
+            cluster.propose(leader, LARGE);
+        }
+
+        cluster.loops.runFor(Duration.ofSeconds(5));
+
+        assertThat(cluster.logBytes(leader) <= 512).isEqualTo(hasOthers);
+        Journal back = cluster.start(away, GroupStart.NEW).journal();
+        cluster.await(() -> back.lines().size() == 81, "caught up");
+        assertThat(cluster.node(away).status().firstIndex()).as("without a snapshot").isEqualTo(2);
     }
 
     @Tag("thorough")

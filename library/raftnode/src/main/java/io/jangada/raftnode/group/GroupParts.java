@@ -77,11 +77,6 @@ public record GroupParts(GroupConfig config, HostParts host, GroupStorage storag
         return new EntryId(hardState.term(), Math.min(hardState.commit(), storage.lastIndex()));
     }
 
-    /** The greatest size of the committed log entries in memory; any thread. */
-    public long logBytesMax() {
-        return Math.min(config.limits().logBytesMax(), host.logMemory().groupBytesMax());
-    }
-
     /**
      * The configuration of the core, for a state machine that has applied all entries up to
      * {@code appliedIndex}. Called by the thread that starts the group.

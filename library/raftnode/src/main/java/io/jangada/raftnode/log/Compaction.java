@@ -48,7 +48,7 @@ final class Compaction {
      */
     boolean applied(long bytes) {
         appliedBytes += bytes;
-        return appliedBytes > parts.logBytesMax() && appliedBytes > snapshotWorthBytes();
+        return appliedBytes > parts.storage().bytesMax() && appliedBytes > snapshotWorthBytes();
     }
 
     /*
@@ -56,14 +56,13 @@ final class Compaction {
      * the log's room stays for members that lag.
      */
     private long snapshotWorthBytes() {
-        long roomBytes = parts.host().writer().closedBytesMax()
-                / parts.host().logMemory().logCount();
+        long roomBytes = parts.storage().share().partOf(parts.host().writer().closedBytesMax());
         return Math.min(parts.snapshots().stateBytes(), roomBytes) / 4;
     }
 
     /** Records that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
     void durable(AppliedState at, Map<Long, Progress> progress) {
-        long bytesMax = parts.logBytesMax();
+        long bytesMax = parts.storage().bytesMax();
         long toMax = Math.min(at.index(), node.status().applied());
         durable = at;
         wanted = Math.min(toMax, Math.max(forced, Math.max(

@@ -43,7 +43,8 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private final FullDisks fullDisks;
     private final Consumer<Message> responses;
     private final Compaction compaction;
-    private final ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
+    private final QuietTimer quietTimer;
+    private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     private boolean restoring;
     private boolean isBacklogFull;
     /** The number of submitted appends that are not done. */
@@ -66,12 +67,17 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         compaction = new Compaction(parts, node, this::cut);
         parts.storage().pages().readWith(new PageReader(parts, node, compaction::force)::read);
         parts.storage().place().wakeWith(node::entriesLoaded);
+        // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
+        quietTimer = new QuietTimer(parts, compaction::look, this::trim);
+        parts.storage().appliedTo(applier.index());
         durableStateIndex = applier.index();
         moveFirstIndex();
     }
 
     /** Called at each tick. */
     public void tick(long now) {
+        parts.storage().share().join();
+        quietTimer.set();
         if (now % parts.config().electionTimeoutTicks() == 0) {
             compaction.look();
         }
@@ -86,6 +92,12 @@ public final class GroupLog implements WalClient, Snapshots.Group {
      */
     public boolean isIdle() {
         return openCount == 0 && !isBacklogFull;
+    }
+
+    private void trim() {
+        parts.storage().trim();
+        applier.trim();
+        durable = new ArrayDeque<>(durable);
     }
 
     /** The first index that the log still has; any thread. */

@@ -26,7 +26,7 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
     /** Begins to read the page that begins at {@code from}. */
     void read(long from) {
         StoredGroup stored = parts.host().writer().stored(parts.config().group());
-        long bytes = Math.min(PAGE_BYTES_MAX, parts.logBytesMax() / PAGES_PER_LOG);
+        long bytes = Math.min(PAGE_BYTES_MAX, parts.storage().bytesMax() / PAGES_PER_LOG);
         // Only the entries before these are committed for certain. A leader may replace later ones during the read.
         long end = parts.storage().firstIndexInMemory();
         parts.storage().place().read(() -> {

@@ -29,11 +29,14 @@ import java.util.TreeSet;
 public final class GroupStorage implements Storage {
     /** About the memory that an entry takes beyond its payload. */
     private static final long ENTRY_BYTES = 80;
+    /** A quiet log keeps this much. So a member that has only missed an election catches up without a read of the disk. */
+    private static final long QUIET_BYTES_MAX = 512;
 
     private final MemoryStorage memory;
     private final Pages pages;
     private final long ownBytesMax;
     private final LogMemory hostMemory;
+    private final LogMemory.Share share;
     private final Turns.Place place;
     /** The first index of each term. The first key is the index before the log's first entry. */
     private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
@@ -41,8 +44,8 @@ public final class GroupStorage implements Storage {
     private long firstIndex = 1;
     private long lastTerm;
     private long applied;
-    /** The size that {@link #hostMemory} has counted for this log. */
-    private long countedBytes;
+    private long useCount;
+    private boolean isReleased;
 
     /**
      * An empty log.
@@ -57,12 +60,23 @@ public final class GroupStorage implements Storage {
         pages = new Pages(place::mayRead);
         ownBytesMax = bytesMax;
         this.hostMemory = hostMemory;
+        share = hostMemory.newShare(this::giveBack);
         this.place = place;
     }
 
     /** The group's place among those of its host. */
     public Turns.Place place() {
         return place;
+    }
+
+    /** The group's part of the memory and the disk. */
+    public LogMemory.Share share() {
+        return share;
+    }
+
+    /** Grows whenever entries are appended, applied, or wanted from the disk. */
+    public long useCount() {
+        return useCount;
     }
 
     /** The entries that were read back. */
@@ -87,7 +101,12 @@ public final class GroupStorage implements Storage {
 
     @Override
     public boolean maybeLoad(long index) {
-        return index >= memory.firstIndex() || pages.maybeLoad(index);
+        if (index >= memory.firstIndex()) {
+            return true;
+        }
+        useCount++;
+        share.join();
+        return pages.maybeLoad(index);
     }
 
     @Override
@@ -159,6 +178,8 @@ public final class GroupStorage implements Storage {
         if (!added.isEmpty()) {
             outline(added);
             memory.append(added);
+            useCount++;
+            share.wrote(bytes(added));
         }
         long max = bytesMax();
         if (memory.bytes() > max) {
@@ -175,8 +196,12 @@ public final class GroupStorage implements Storage {
             return;
         }
         // With such a small limit, the entries that always stay unpacked would already exceed it.
-        while (memory.bytes() > keptBytes && memory.firstIndex() <= committed()) {
-            unloadTo(memory.firstIndex() + (committed() - memory.firstIndex()) / 4);
+        unloadDownTo(keptBytes, committed());
+    }
+
+    private void unloadDownTo(long keptBytes, long indexMax) {
+        while (memory.bytes() > keptBytes && memory.firstIndex() <= indexMax) {
+            unloadTo(memory.firstIndex() + (indexMax - memory.firstIndex()) / 4);
         }
     }
 
@@ -185,7 +210,7 @@ public final class GroupStorage implements Storage {
         outline(read);
         memory.append(read);
         count();
-        if (memory.bytes() > bytesMax() || hostMemory.isTooMuch(memory.bytes())) {
+        if (memory.bytes() > ownBytesMax || hostMemory.isFull()) {
             unloadTo(committed());
         }
     }
@@ -197,39 +222,63 @@ public final class GroupStorage implements Storage {
 
     /** Records that the apply loop is done with {@code entries}. */
     public void applied(List<Entry> entries) {
-        applied = Math.max(applied, entries.getLast().index());
+        appliedTo(entries.getLast().index());
+        useCount++;
         place.addApplying(-bytes(entries));
         shareMemory();
+    }
+
+    /** Records that the state machine has all entries up to {@code index}. */
+    public void appliedTo(long index) {
+        applied = Math.max(applied, index);
+    }
+
+    /** Frees the memory of a quiet log. The disk still has the entries. */
+    public void trim() {
+        giveBack(0);
+        pages.dropTo(Long.MAX_VALUE);
+        share.leave();
     }
 
     /** Leaves the memory and the turns to the other groups, because this one has stopped. */
     public void release() {
         unloadTo(committed());
         pages.dropTo(Long.MAX_VALUE);
-        hostMemory.add(-countedBytes);
-        countedBytes = 0;
+        share.resize(0);
+        share.leave();
         place.leave();
+        isReleased = true;
+    }
+
+    /** Whether the group has stopped. */
+    public boolean isReleased() {
+        return isReleased;
+    }
+
+    private void shareMemory() {
+        count();
+        if (!share.makeRoom()) {
+            unloadTo(lastSpare());
+        }
+    }
+
+    private void giveBack(long keptBytes) {
+        unloadDownTo(Math.max(keptBytes, QUIET_BYTES_MAX), lastSpare());
     }
 
     /* Entries that the state machine is about to get stay: they would have to be read back at once. */
-    private void shareMemory() {
-        count();
-        if (hostMemory.isTooMuch(memory.bytes())) {
-            boolean lags = applied + 1 < memory.firstIndex() || place.isApplyLoopBehind();
-            unloadTo(lags ? committed() : applied);
-        }
+    private long lastSpare() {
+        boolean lags = applied + 1 < memory.firstIndex() || place.isApplyLoopBehind();
+        return lags ? committed() : Math.min(applied, lastIndex());
     }
 
     private void count() {
-        long bytes = memory.bytes();
-        if (bytes != countedBytes) {
-            hostMemory.add(bytes - countedBytes);
-            countedBytes = bytes;
-        }
+        share.resize(memory.bytes());
     }
 
-    private long bytesMax() {
-        return Math.min(ownBytesMax, hostMemory.groupBytesMax());
+    /** The greatest size of the committed entries in memory, at present. */
+    public long bytesMax() {
+        return Math.min(ownBytesMax, share.logBytesMax());
     }
 
     private long committed() {

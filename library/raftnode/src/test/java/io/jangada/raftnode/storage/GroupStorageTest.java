@@ -42,14 +42,52 @@ final class GroupStorageTest {
 
     @Test
     void appliedEntriesLeaveMemoryOnceAllLogsTogetherAreTooLarge() {
+        long peakBytes = 0;
         for (GroupStorage log : logs) {
             commit(log);
             assertThat(log.firstIndexInMemory()).as("the state machine gets it first").isOne();
             log.applying(FIRST);
             log.applied(FIRST);
+            assertThat(bytes()).isLessThanOrEqualTo(HOST_BYTES);
+            peakBytes = Math.max(peakBytes, bytes());
         }
 
-        assertThat(bytes()).isBetween(HOST_BYTES - COMMAND.size(), HOST_BYTES);
+        assertThat(peakBytes).isGreaterThan(HOST_BYTES - COMMAND.size());
+    }
+
+    @Test
+    void aBusyGroupGetsTheMemoryOfGroupsThatWriteLittle() {
+        logs.forEach(log -> write(log, 1, 100));
+        GroupStorage busy = logs.getFirst();
+
+        write(busy, 300, 10_000);
+
+        assertThat(busy.firstIndexInMemory()).isOne();
+        assertThat(busy.bytesMax()).isGreaterThan(HOST_BYTES * 9 / 10);
+        assertThat(logs.getLast().bytesMax()).isEqualTo(LogMemory.GROUP_BYTES_MIN);
+    }
+
+    @Test
+    void aGroupThatWasBusyGivesItsMemoryToOneThatIs() {
+        write(logs.getFirst(), 1_000, 10_000);
+
+        write(logs.getLast(), 1_000, 10_000);
+
+        assertThat(logs.getFirst().bytes()).isLessThan(HOST_BYTES / 8);
+        assertThat(logs.getLast().bytes()).isGreaterThan(HOST_BYTES / 2);
+    }
+
+    private void write(GroupStorage log, int count, int commandBytes) {
+        for (int i = 0; i < count; i++) {
+            long index = log.lastIndex() + 1;
+            List<Entry> added = List
+                    .of(new Entry(1, index, EntryType.NORMAL, COMMAND.slice(0, commandBytes)));
+            log.setHardState(new HardState(1, 0, index));
+            log.append(added);
+            log.applying(added);
+            log.applied(added);
+            assertThat(bytes()).isLessThanOrEqualTo(HOST_BYTES + HOST_BYTES / 16);
+        }
     }
 
     @Test
@@ -74,11 +112,11 @@ final class GroupStorageTest {
     @Test
     void stoppedGroupsLeaveTheMemoryToTheOthers() {
         logs.forEach(log -> log.append(FIRST));
-        assertThat(memory.isTooMuch(COMMAND.size())).isTrue();
+        assertThat(memory.isFull()).isTrue();
 
         logs.forEach(GroupStorage::release);
 
-        assertThat(memory.isTooMuch(COMMAND.size())).isFalse();
+        assertThat(memory.isFull()).isFalse();
     }
 
     @Test
