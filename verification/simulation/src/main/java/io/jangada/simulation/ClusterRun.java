@@ -33,6 +33,7 @@ final class ClusterRun {
 
     private final World world;
     private final Nemesis nemesis;
+    private final ShardCalls shardCalls;
     private final HistoryBuilder history;
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<SimulatedWatcher> watchers = new ArrayList<>();
@@ -43,6 +44,7 @@ final class ClusterRun {
         Scenario scenario = world.scenario();
         history = History.builder(initial);
         nemesis = new Nemesis(world);
+        shardCalls = new ShardCalls(world);
         Expiries expiries = new Expiries(history, world.trace().marks(),
                 world.loops().clock());
         world.invariants().tellFirsts((command, result) -> applied(expiries, command, result));
@@ -92,19 +94,28 @@ final class ClusterRun {
         watchers.forEach(SimulatedWatcher::begin);
         new RecentReads(world).begin();
         nemesis.begin();
+        if (!world.shards().isEmpty()) {
+            shardCalls.begin();
+            world.idleSpells().begin();
+        }
     }
 
     /** Runs with faults until the simulator's clock shows {@code nanos}. */
     void runTo(long nanos) {
-        runUntil(() -> false, Duration.ofNanos(Math.max(0, nanos - world.loops().clock().nanos())));
+        world.runUntil(() -> false,
+                Duration.ofNanos(Math.max(0, nanos - world.loops().clock().nanos())));
     }
 
     /** Ends the faults, lets the cluster recover, and checks its history. */
     void finish() {
+        shardCalls.end();
         nemesis.end();
         recover();
         world.unknowns().end();
         check();
+        if (!world.shards().isEmpty()) {
+            new SleepChecks(world, shardCalls).run();
+        }
     }
 
     World world() {
@@ -113,20 +124,7 @@ final class ClusterRun {
 
     /** The number of client requests so far. */
     int operationCount() {
-        return history.operationCount();
-    }
-
-    /**
-     * Runs until {@code reached} is true or {@code span} is over. Throws the first violation, even if a member has caught it.
-     * A member treats any exception in its tasks as its own failure, and only stops.
-     */
-    private boolean runUntil(BooleanSupplier reached, Duration span) {
-        boolean was = world.loops().runUntil(
-                () -> world.invariants().broken().isPresent() || reached.getAsBoolean(), span);
-        world.invariants().broken().ifPresent(violation -> {
-            throw violation;
-        });
-        return was;
+        return history.operationCount() + shardCalls.count();
     }
 
     /**
@@ -169,7 +167,7 @@ final class ClusterRun {
     }
 
     private void await(String what, BooleanSupplier reached) {
-        if (!runUntil(reached, RECOVERY)) {
+        if (!world.runUntil(reached, RECOVERY)) {
             world.running().forEach(seat -> world.trace()
                     .tell(String.valueOf(seat.process().orElseThrow().node().status())));
             throw new Violation("liveness",

@@ -33,7 +33,7 @@ final class Commits {
     private final TreeMap<Long, ConfState> configurations = new TreeMap<>();
     private final Map<Log, Long> acknowledged = new HashMap<>();
     /** For each term, the first entry of that term that its leader has sent. */
-    private final Map<Long, Long> firsts = new HashMap<>();
+    private final TreeMap<Long, Long> firsts = new TreeMap<>();
     private final List<Claim> open = new ArrayList<>();
     private long covered = 1;
 
@@ -86,14 +86,11 @@ final class Commits {
             // A single voter sends no appends, so nobody has seen the terms of its entries.
             return term;
         }
-        for (long one = term; one > 0; one--) {
-            Long first = firsts.get(one);
-            if (first == null) {
-                continue;
-            }
+        for (Map.Entry<Long, Long> first : firsts.headMap(term, true).descendingMap().entrySet()) {
+            long one = first.getKey();
             // A heartbeat names at most the last index that its recipient has, even if more is
             // committed.
-            long last = Math.max(first, index);
+            long last = Math.max(first.getValue(), index);
             if (isCovered(leader, one, last, false)) {
                 return 0;
             }

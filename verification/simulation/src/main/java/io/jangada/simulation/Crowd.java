@@ -45,7 +45,7 @@ final class Crowd {
     void await(Runnable ask) {
         waiting.add(ask);
         if (waiting.size() == 1) {
-            world.later(pause(), this::turn);
+            world.later(pause().plus(world.idleSpells().left()), this::turn);
         }
     }
 

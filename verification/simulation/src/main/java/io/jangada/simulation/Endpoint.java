@@ -11,6 +11,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class Endpoint implements Network {
     private final Network network;
     private final LongPredicate isCongested;
+    private final LongConsumer sends;
     private @Nullable NetworkListener listener;
 
-    Endpoint(Network network, LongPredicate isCongested) {
+    /** @param sends gets the group of each message, just before the network takes the message */
+    Endpoint(Network network, LongPredicate isCongested, LongConsumer sends) {
+        this.sends = sends;
         this.isCongested = isCongested;
         this.network = network;
     }
@@ -43,6 +47,7 @@ final class Endpoint implements Network {
 
     @Override
     public void send(long group, Message message) {
+        sends.accept(group);
         network.send(group, message);
     }
 
@@ -54,6 +59,7 @@ final class Endpoint implements Network {
     @Override
     public void sendSnapshot(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered) {
+        sends.accept(group);
         network.sendSnapshot(group, message, source, delivered);
     }
 

@@ -11,17 +11,16 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.error.EtcdError;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +46,7 @@ final class Invariants implements WatchedMachine.Listener {
      * answers may overtake requests that a leader sends with a delay.
      */
     private final Map<Long, Long> promisedTerms = new HashMap<>();
-    private final List<Effect> effects = new ArrayList<>();
+    private final Map<Long, Effect> effects = new HashMap<>();
     private final Map<Long, Long> applied = new HashMap<>();
     private final Map<Long, EntryId> acknowledged = new HashMap<>();
     private final Map<Long, Ballot> ballots = new HashMap<>();
@@ -64,6 +63,8 @@ final class Invariants implements WatchedMachine.Listener {
     private final Laggards laggards;
     private long appliedMax;
     private @Nullable Violation broken;
+    private Consumer<Violation> reports = seen -> {};
+    private String tracePrefix = "";
     private BiConsumer<Command, ApplyResult> firsts = (command, result) -> {};
 
     Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory,
@@ -73,7 +74,6 @@ final class Invariants implements WatchedMachine.Listener {
         this.memory = memory;
         this.trace = trace;
         this.messageChecks = messageChecks;
-        effects.add(new Effect(0, 0, 0));
     }
 
     interface Look {
@@ -88,7 +88,7 @@ final class Invariants implements WatchedMachine.Listener {
         try {
             look.look();
         } catch (Violation seen) {
-            broken = broken == null ? seen : broken;
+            remember(seen);
             throw seen;
         }
     }
@@ -104,7 +104,7 @@ final class Invariants implements WatchedMachine.Listener {
      */
     Violation unexpected(long member, Throwable failure) {
         if (failure instanceof Violation seen) {
-            broken = broken == null ? seen : broken;
+            remember(seen);
             return seen;
         }
         Violation seen = broken("nothing unexpected", "member " + member + " failed: " + failure);
@@ -115,10 +115,24 @@ final class Invariants implements WatchedMachine.Listener {
     /** Returns a violation for the caller to throw, and remembers it. */
     Violation broken(String promise, String how) {
         Violation seen = new Violation(promise, how);
+        remember(seen);
+        return seen;
+    }
+
+    private void remember(Violation seen) {
         if (broken == null) {
             broken = seen;
+            reports.accept(seen);
         }
-        return seen;
+    }
+
+    /** Makes these the checks of a further group. They pass their first violation on to {@code main}, which ends the run. */
+    void reportTo(Invariants main, String group) {
+        tracePrefix = group + ": ";
+        reports = seen -> {
+            trace.tell(tracePrefix + seen.getMessage());
+            main.remember(seen);
+        };
     }
 
     /** Calls {@code of} for each command when the first member applies it. */
@@ -133,7 +147,7 @@ final class Invariants implements WatchedMachine.Listener {
 
     /** The number of entries that the cluster has applied. */
     long appliedCount() {
-        return effects.stream().filter(Objects::nonNull).count() - 1;
+        return effects.size();
     }
 
     /** Called when a process of {@code member} starts. Its clock runs at {@code rate}. */
@@ -390,8 +404,7 @@ final class Invariants implements WatchedMachine.Listener {
         if (at.index() > 0) {
             commits.configuration(at.index(), at.confState());
         }
-        fill(at.index());
-        trace.tell("member " + member + " begins at " + at.last());
+        trace.tell(tracePrefix + "member " + member + " begins at " + at.last());
     }
 
     @Override
@@ -403,7 +416,7 @@ final class Invariants implements WatchedMachine.Listener {
             try {
                 firsts.accept(command, result);
             } catch (Violation early) {
-                broken = broken == null ? early : broken;
+                remember(early);
                 throw early;
             }
         }
@@ -438,22 +451,14 @@ final class Invariants implements WatchedMachine.Listener {
         applied.put(member, index);
         keep(() -> messageChecks.applied(member, id));
         appliedMax = Math.max(appliedMax, index);
-        fill(index);
         Effect effect = new Effect(id.term(), data, result);
-        Effect known = effects.get((int) index);
+        Effect known = effects.putIfAbsent(index, effect);
         if (known == null) {
-            effects.set((int) index, effect);
             trace.count(index, data);
         } else if (!known.equals(effect)) {
             throw broken("state machine safety",
                     "member " + member + " applies " + id + " as " + effect
                             + ", another one " + known);
-        }
-    }
-
-    private void fill(long index) {
-        while (effects.size() <= index) {
-            effects.add(null);
         }
     }
 }

@@ -88,13 +88,15 @@ final class MemberChanges {
         world.leader().ifPresent(leader -> {
             Membership membership = leader.node().membership();
             List<Long> voters = leader.node().status().confState().voters();
-            if (voters.size() == 2 && world.scenario().faults().contains(Fault.CRASH)
+            if (voters.size() == 2 && world.shards().isEmpty()
+                    && world.scenario().faults().contains(Fault.CRASH)
                     && chance.once(2)) {
                 removeAndCrash(leader, voters.get(voters.getFirst() == leader.id() ? 1 : 0));
                 return;
             }
             Seat other = chance.oneOf(world.present());
-            switch (chance.between(0, 4)) {
+            boolean mustStay = world.shards().hosts().contains(other.id());
+            switch (chance.between(0, mustStay ? 2 : 4)) {
                 case 0 -> {
                     if (world.present().size() < MEMBERS_MAX) {
                         addLearner();

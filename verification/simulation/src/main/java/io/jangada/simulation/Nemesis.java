@@ -318,6 +318,7 @@ final class Nemesis {
     private void lose(Fault fault, Blow blow, Predicate<Seat> whom) {
         List<Seat> members = world.present();
         boolean may = !changes.isOpen() && members.stream().noneMatch(Seat::isRecovering)
+                && world.shards().mayLoseADisk()
                 && world.leader()
                         .filter(leads -> confState(leads).voters().size() >= 3
                                 && !confState(leads).isJoint())
@@ -371,7 +372,7 @@ final class Nemesis {
                                 && status.last().equals(leader.get().last())
                                 && status.applied() == leader.get().last().index())
                         .isPresent());
-        if (areEqual) {
+        if (areEqual && world.shards().areSettled()) {
             lose(fault, blow, whom);
         }
     }

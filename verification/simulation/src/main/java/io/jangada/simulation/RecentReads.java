@@ -25,7 +25,7 @@ final class RecentReads {
 
     /** Schedules the first read. Each read schedules the next one. */
     void begin() {
-        world.later(chance.span(World.SHORT, PAUSE_MAX), () -> {
+        world.later(chance.span(World.SHORT, PAUSE_MAX).plus(world.idleSpells().left()), () -> {
             List<SimulatedMember> processes = world.processes();
             if (!processes.isEmpty()) {
                 SimulatedMember process = chance.oneOf(processes);

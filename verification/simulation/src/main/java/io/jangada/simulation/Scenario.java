@@ -28,6 +28,8 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
     private static final int CROWD_MAX = 10;
     private static final Duration MILD_PAUSE_MIN = Duration.ofMillis(20);
     private static final int MILD_RATE = 200;
+    /** Leaves most of the processor time to the shards. */
+    private static final int RATE_BESIDE_SHARDS = 30;
     /** The faults that neither stall a running member nor lose or delay its messages. */
     private static final Set<Fault> MILD = EnumSet.of(Fault.KILL, Fault.REPLAY, Fault.DRIFT);
 
@@ -109,6 +111,9 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         Map<Size, Integer> sizes = new EnumMap<>(Size.class);
         sizes.put(Size.VOTERS,
                 Math.max(1, 1 + 2 * chance.between(0, 3) - (chance.once(6) ? 1 : 0)));
+        if (Shards.exist(seed)) {
+            sizes.put(Size.VOTERS, Chance.of(seed, "hosts of shards").between(3, 6));
+        }
         sizes.put(Size.LEARNERS, chance.once(3) ? chance.between(1, 3) : 0);
         sizes.put(Size.TICK, chance.between(20, 100));
         int electionTicks = chance.between(5, 15);
@@ -139,6 +144,9 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
                 chance.between(1, 30));
         if (isMild && options.pause().compareTo(MILD_PAUSE_MIN) < 0) {
             sizes.put(Size.RATE, MILD_RATE); // No outage slows these clients, so the run would take long.
+        }
+        if (Shards.exist(seed)) {
+            sizes.put(Size.RATE, RATE_BESIDE_SHARDS);
         }
         return new Scenario(seed, sizes, options, chosen,
                 Duration.ofMillis(chance.between(200, 5_000)), span);

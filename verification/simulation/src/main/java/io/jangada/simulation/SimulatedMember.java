@@ -81,7 +81,7 @@ final class SimulatedMember {
     /** The parts of the simulator that all processes of a cluster share. */
     record Parts(Scenario scenario, ServerConfig config, VirtualEventLoops world, Wires wires,
             Invariants invariants, MemoryLimits memory, InterruptFlags flags, Trace trace,
-            Ends ends) {}
+            Shards shards, Ends ends) {}
 
     /** Learns when a process stops, leads, or sees certain changes of membership. */
     interface Ends {
@@ -112,7 +112,7 @@ final class SimulatedMember {
             EmptyState.begin(store, seat.disk(), LOG, new WalIdentity(CLUSTER, id), false);
             host = RaftHost.builder(CLUSTER, id, DIRECTORY).disk(seat.disk())
                     .wal(wal(scenario)).logDiskBytesMax(limits.diskBytes())
-                    .metrics(parts.flags().metrics())
+                    .metrics(parts.flags().metrics()).applyThreads(parts.shards().applyThreads(id))
                     .network(network).loops(loops).random(random)
                     .damagedLog(isAlone(seat) ? DamagedLog.REFUSE : DamagedLog.REJOIN)
                     .version(seat.version()).open();
@@ -126,7 +126,7 @@ final class SimulatedMember {
             Applier applier = new Applier(store, listed(seat.members()), new Effects(),
                     new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
-                    group(scenario, seat.how(), seat.members()),
+                    group(scenario, GROUP, seat.how(), seat.members()).build(),
                     new WatchedMachine(id, applier, parts.invariants(), habits(parts)));
             member = new LocalMember(parts.config(), CLUSTER, id, store, node, serverLoop,
                     loops.clock(),
@@ -139,6 +139,9 @@ final class SimulatedMember {
             FirstVersion first = new FirstVersion(member, seat.version(), host::version);
             first.start();
             publishOnceCaughtUp(first);
+            for (Shard shard : parts.shards().on(id)) {
+                shard.start(this);
+            }
             begun = true;
         } finally {
             if (!begun) {
@@ -279,8 +282,10 @@ final class SimulatedMember {
                 || conf.learnersNext().contains(id);
     }
 
-    private static GroupConfig group(Scenario scenario, GroupStart how, List<Member> members) {
-        return GroupConfig.builder(GROUP, how, members).tick(scenario.tick())
+    /** Begins the configuration of {@code group} with the options of the scenario. */
+    static GroupConfig.Builder group(Scenario scenario, long group, GroupStart how,
+            List<Member> members) {
+        return GroupConfig.builder(group, how, members).tick(scenario.tick())
                 .electionTimeoutTicks(scenario.options().electionTicks())
                 .snapshotCount(scenario.options().snapshotCount())
                 .catchUpEntries(scenario.options().catchUpEntries())
@@ -288,8 +293,7 @@ final class SimulatedMember {
                 .readOnly(scenario.options().leaseReads() ? ReadOnlyMode.LEASE : ReadOnlyMode.SAFE)
                 .proposalTimeout(Duration.ofSeconds(5))
                 .limits(LIMITS.withLogBytesMax(LogLimits.of(scenario).memoryBytes())
-                        .withAppendBytesMax(scenario.options().appendBytesMax()))
-                .build();
+                        .withAppendBytesMax(scenario.options().appendBytesMax()));
     }
 
     private void failed(Throwable thrown) {

@@ -19,6 +19,8 @@ final class SteadyLeader {
 
     private final Clock clock;
     private final boolean applies;
+    /** Whether the hosts have several groups. Such groups may sleep, and then send no heartbeats. */
+    private final boolean maySleep;
     private final long electionTimeoutNanos;
     /** For each member and term, the time at which its last heartbeat arrived. */
     private final Map<InTerm, Long> heard = new HashMap<>();
@@ -31,6 +33,7 @@ final class SteadyLeader {
     SteadyLeader(Scenario scenario, Clock clock) {
         this.clock = clock;
         applies = HARMLESS.containsAll(scenario.faults());
+        maySleep = QuietGroup.exists(scenario.seed()) || Shards.exist(scenario.seed());
         electionTimeoutNanos = scenario.electionTimeout().toNanos();
     }
 
@@ -51,7 +54,7 @@ final class SteadyLeader {
      * may keep a follower from campaigning, but only by luck.
      */
     void arrived(Message message) {
-        if (applies && message instanceof Message.Heartbeat beat) {
+        if (applies && !maySleep && message instanceof Message.Heartbeat beat) {
             Long before = heard.put(new InTerm(beat.to(), beat.term()), clock.nanos());
             if (beat.term() == term && before != null
                     && clock.nanos() - before > electionTimeoutNanos) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,9 @@ final class Wires implements Courier {
      * overflow.
      */
     private final boolean reportsCongestion;
-    private final Invariants invariants;
+    /** Returns the checks of a group. */
+    private final LongFunction<Invariants> invariants;
+    private final Silences silences;
     private final InterruptFlags flags;
     private final Trace trace;
     private final Clock clock;
@@ -81,8 +84,10 @@ final class Wires implements Courier {
     private Duration crawl = Duration.ZERO;
     private boolean healed;
     private boolean arrives;
+    /** The group of the message that is being sent. A parcel does not name it. */
+    private long sendingGroup;
 
-    Wires(EventLoop loop, Clock clock, Scenario scenario, Invariants invariants,
+    Wires(EventLoop loop, Clock clock, Scenario scenario, LongFunction<Invariants> invariants,
             InterruptFlags flags, Trace trace) {
         this.flags = flags;
         this.loop = loop;
@@ -95,6 +100,11 @@ final class Wires implements Courier {
         limits.ifPresent(narrow -> trace.tell("links have " + narrow));
         this.invariants = invariants;
         this.trace = trace;
+        silences = new Silences(scenario, clock);
+    }
+
+    Silences silences() {
+        return silences;
     }
 
     /**
@@ -108,7 +118,10 @@ final class Wires implements Courier {
             } else {
                 loop.execute(task);
             }
-        }), peer -> isCongested(member, peer));
+        }), peer -> isCongested(member, peer), group -> {
+            sendingGroup = group;
+            silences.sent(group);
+        });
         endpoints.put(member, endpoint);
         return endpoint;
     }
@@ -260,7 +273,8 @@ final class Wires implements Courier {
     @Override
     public void carry(Parcel parcel, Runnable deliver, Runnable lose) {
         flags.check("the network");
-        parcel.message().ifPresent(message -> sent(parcel, message));
+        Invariants checks = invariants.apply(sendingGroup);
+        parcel.message().ifPresent(message -> sent(parcel, message, checks));
         Link link = new Link(parcel.from(), parcel.to());
         if (unadmitted.contains(link)) {
             lose.run();
@@ -303,7 +317,7 @@ final class Wires implements Courier {
             connection.lastNoteNanos = connection.dueNanos;
         }
         Runnable bring = () -> {
-            parcel.message().ifPresent(invariants::arrived);
+            parcel.message().ifPresent(checks::arrived);
             arrives = true;
             try {
                 deliver.run();
@@ -347,9 +361,9 @@ final class Wires implements Courier {
         };
     }
 
-    private void sent(Parcel parcel, Message message) {
+    private void sent(Parcel parcel, Message message, Invariants checks) {
         trace.count(parcel.from() << Integer.SIZE | parcel.to(), message.term());
-        invariants.sent(parcel.from(), message);
+        checks.sent(parcel.from(), message);
         MessageMarks.sent(trace.marks(), parcel.from(), message);
     }
 

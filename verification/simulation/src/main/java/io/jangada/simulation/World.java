@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -58,6 +60,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     private final Failovers failovers;
     private final LogLimits logLimits;
     private final Wires wires;
+    private final Shards shards = new Shards(this);
+    private final IdleSpells idleSpells;
     private final Unknowns unknowns;
     private final TrueOutcomes trueOutcomes = new TrueOutcomes();
     private final EventLoop loop;
@@ -95,9 +99,12 @@ final class World implements SimulatedMember.Ends, MemberView {
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");
         identities = Chance.of(scenario.seed(), "identities").generator();
-        wires = new Wires(loop, loops.clock(), scenario, invariants, flags, trace);
+        idleSpells = new IdleSpells(this);
+        wires = new Wires(loop, loops.clock(), scenario,
+                group -> shards.find(group).map(Shard::invariants).orElse(invariants), flags,
+                trace);
         parts = new SimulatedMember.Parts(scenario, config(), loops, wires, invariants,
-                memory, flags, trace, this);
+                memory, flags, trace, shards, this);
         later(LOOK, this::lookForCrashes);
         later(COUNT, this::countBytes);
     }
@@ -110,6 +117,7 @@ final class World implements SimulatedMember.Ends, MemberView {
             memory.choose(id);
         }
         voters.forEach(voter -> sit(voter.id(), GroupStart.NEW, voters));
+        shards.place(voters.stream().map(Member::id).toList());
     }
 
     /** Starts the members: all at once in the first cluster, and at random times in a restored or forced one. */
@@ -154,6 +162,7 @@ final class World implements SimulatedMember.Ends, MemberView {
 
     /** Checks that each process keeps its limits for memory and disk space, and catches up with the leader. */
     private void countBytes() {
+        shards.all().forEach(Shard::look);
         Optional<SimulatedMember> leader = leader();
         for (Seat seat : running()) {
             SimulatedMember process = seat.process().orElseThrow();
@@ -246,6 +255,18 @@ final class World implements SimulatedMember.Ends, MemberView {
         return wires;
     }
 
+    Shards shards() {
+        return shards;
+    }
+
+    IdleSpells idleSpells() {
+        return idleSpells;
+    }
+
+    Seat seat(long id) {
+        return Objects.requireNonNull(seats.get(id));
+    }
+
     Map<Long, Seat> seats() {
         return seats;
     }
@@ -325,6 +346,7 @@ final class World implements SimulatedMember.Ends, MemberView {
                     found -> invariants.recovered(seat.id(), found),
                     () -> invariants.unreadable(seat.id()));
             invariants.keep(() -> seat.quietGroup().check(seat.disk().copy()));
+            shards.on(seat.id()).forEach(shard -> shard.checkDisk(seat));
             invariants.began(seat.id(), seat.rate());
             seat.process(SimulatedMember.start(parts, seat, identities.split()));
             trace.tell("member " + seat.id() + " starts");
@@ -344,9 +366,12 @@ final class World implements SimulatedMember.Ends, MemberView {
             trace.tell("member " + seat.id() + " does not start: " + refused.getMessage());
             marks().see(Marks.Point.START_REFUSED);
             fall(seat);
-            if (seat.isRecovering()) {
+            if (isRecovering(seat)) {
+                if (!seat.isRecovering()) {
+                    seat.recoversAt(invariants.appliedMax());
+                }
                 seat.wipe();
-                invariants.forgot(seat.id(), false);
+                forgot(seat, false);
             }
             later(Duration.ofMillis(machines.between(100, 1_000)), () -> start(seat));
         }
@@ -396,17 +421,35 @@ final class World implements SimulatedMember.Ends, MemberView {
 
     @Override
     public Optional<DurableLog> afterCrash(long member) {
+        return afterCrash(member, SimulatedMember.GROUP);
+    }
+
+    /** As {@link #afterCrash(long)}, for any group. */
+    Optional<DurableLog> afterCrash(long member, long group) {
         Seat seat = seats.get(member);
         if (seat == null || seat.isRecovering()) {
             return Optional.empty();
         }
         Optional<DurableLog> left = SimulatedMember.durable(scenario, member,
-                seat.disk().afterCrash());
+                seat.disk().afterCrash(), group);
         if (left.isEmpty()) {
             throw new Violation("what is acknowledged survives a crash",
                     "a crash of member " + member + " would leave no log that can be read");
         }
         return left;
+    }
+
+    /**
+     * Runs until {@code reached} is true or {@code span} is over. Throws the first violation, even if a member has caught it.
+     * A member treats any exception in its tasks as its own failure, and only stops.
+     */
+    boolean runUntil(BooleanSupplier reached, Duration span) {
+        boolean was = loops.runUntil(
+                () -> invariants.broken().isPresent() || reached.getAsBoolean(), span);
+        invariants.broken().ifPresent(violation -> {
+            throw violation;
+        });
+        return was;
     }
 
     void later(Duration span, Runnable task) {
@@ -450,7 +493,18 @@ final class World implements SimulatedMember.Ends, MemberView {
         crash(seat, Tear.LOSE_ALL);
         trace.tell("member " + seat.id() + " loses something");
         seat.recoversAt(invariants.appliedMax());
-        invariants.forgot(seat.id(), fault == Fault.DAMAGE);
+        forgot(seat, fault == Fault.DAMAGE);
+    }
+
+    private void forgot(Seat seat, boolean byDamage) {
+        invariants.forgot(seat.id(), byDamage);
+        shards.on(seat.id()).forEach(shard -> shard.lost(seat.id(), byDamage));
+    }
+
+    /** Whether any group on {@code seat} lost data and has not recovered it. */
+    private boolean isRecovering(Seat seat) {
+        return seat.isRecovering()
+                || shards.all().stream().anyMatch(shard -> shard.isRecovering(seat.id()));
     }
 
     /**
@@ -485,6 +539,7 @@ final class World implements SimulatedMember.Ends, MemberView {
             process.loops().end();
             wires.ended(seat.id(), !seat.disk().isCrashed());
         });
+        shards.all().forEach(shard -> shard.ended(seat.id()));
         seat.ended();
     }
 

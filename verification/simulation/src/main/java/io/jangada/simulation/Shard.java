@@ -1,0 +1,230 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.raft.RoleName;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.MemoryStateMachine;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.server.apply.ApplyResult;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One of many groups on the simulated hosts. It has its own {@link Invariants}, and outlives the processes of its members. It watches them
+ * only through their messages, state machines and published status, because any other call would wake a sleeping group.
+ */
+final class Shard implements MemberView {
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The group on one host, from its start to its stop. */
+    record Running(SimulatedMember process, RaftNode<ApplyResult> node, Counter counter) {
+        long id() {
+            return process.id();
+        }
+    }
+
+    private final World world;
+    private final long group;
+    private final List<Long> founders;
+    private final Set<Long> hosts;
+    private final SteadyLeader steadyLeader;
+    private final Invariants invariants;
+    private final CounterHistory history = new CounterHistory();
+    private final Map<Long, Running> running = new TreeMap<>();
+    /** For each member that lost data, the index that it must apply to recover. */
+    private final Map<Long, Long> recovering = new TreeMap<>();
+
+    Shard(World world, long group, List<Long> founders) {
+        this.world = world;
+        this.group = group;
+        this.founders = List.copyOf(founders);
+        hosts = new TreeSet<>(founders);
+        Scenario scenario = world.scenario();
+        Clock clock = world.loops().clock();
+        steadyLeader = new SteadyLeader(scenario, clock);
+        invariants = new Invariants(world.trace(), new MessageChecks(scenario, clock, this),
+                new MemoryLimits(scenario), steadyLeader, new Laggards(scenario, clock, this));
+        invariants.reportTo(world.invariants(), toString());
+        invariants.tellFirsts((command, result) -> history.applied(command.data()));
+    }
+
+    /** Checks the log on {@code seat} before its process starts. */
+    void checkDisk(Seat seat) {
+        SimulatedMember.durable(world.scenario(), seat.id(), seat.disk().copy(), group)
+                .ifPresentOrElse(found -> invariants.recovered(seat.id(), found),
+                        () -> invariants.unreadable(seat.id()));
+    }
+
+    /** Starts the group in {@code process}. */
+    void start(SimulatedMember process) throws IOException {
+        long id = process.id();
+        invariants.began(id, world.seat(id).rate());
+        Counter counter = new Counter();
+        RaftNode<ApplyResult> node = process.host().start(config(), new WatchedMachine(id,
+                new MemoryStateMachine<>(counter), invariants, WatchedMachine.Habits.NONE));
+        running.put(id, new Running(process, node, counter));
+        node.addObserver(new Observer(process));
+    }
+
+    private GroupConfig config() {
+        List<Member> members = founders.stream().map(id -> new Member(id, List.of())).toList();
+        Scenario.Options options = world.scenario().options();
+        // A shard gets few writes, and should still take snapshots and send them.
+        return SimulatedMember.group(world.scenario(), group, GroupStart.NEW, members)
+                .snapshotCount(1 + options.snapshotCount() / 10)
+                .catchUpEntries(options.catchUpEntries() < LogLimits.LONG_LOG_ENTRIES
+                        ? options.catchUpEntries() / 10
+                        : options.catchUpEntries())
+                .proposalTimeout(CALL_TIMEOUT).build();
+    }
+
+    /** Records that the group no longer runs on {@code host}. */
+    void ended(long host) {
+        look();
+        running.remove(host);
+    }
+
+    /** Records that the disk of {@code host} lost data. */
+    void lost(long host, boolean byDamage) {
+        recovering.put(host, Math.max(1, invariants.appliedMax()));
+        invariants.forgot(host, byDamage);
+    }
+
+    /** Checks the status of each member. */
+    void look() {
+        for (Running member : running.values()) {
+            invariants.look(member.id());
+            RaftStatus status = member.node().status();
+            if (status.isLeader()) {
+                steadyLeader.leads(status.term()); // A sleeping leader sends nothing that shows it.
+            }
+            if (status.votes() && status.confState().voters().contains(member.id())
+                    && status.applied() >= recovering.getOrDefault(member.id(), 0L)) {
+                recovering.remove(member.id());
+            }
+        }
+    }
+
+    boolean isRecovering(long host) {
+        return recovering.containsKey(host);
+    }
+
+    boolean mayLoseADisk() {
+        return recovering.isEmpty() && leader().map(leader -> leader.node().status().confState())
+                .filter(conf -> conf.voters().size() >= 3 && !conf.isJoint()).isPresent();
+    }
+
+    /** Whether all members run, are voters, know the same leader, and have applied its whole log. */
+    boolean isSettled() {
+        RaftStatus leads = leader().map(leader -> leader.node().status()).orElse(null);
+        return leads != null && running.keySet().equals(hosts) && !leads.confState().isJoint()
+                && hosts.equals(Set.copyOf(leads.confState().voters()))
+                && leads.applied() >= invariants.appliedMax()
+                && running.values().stream().map(member -> member.node().status())
+                        .allMatch(status -> status.votes() && !status.stopped()
+                                && status.term() == leads.term()
+                                && status.leader() == leads.memberId()
+                                && status.last().equals(leads.last())
+                                && status.applied() == leads.last().index());
+    }
+
+    /** The member that leads in the highest term. */
+    Optional<Running> leader() {
+        return running.values().stream()
+                .filter(member -> member.node().status().isLeader()
+                        && !member.node().status().stopped())
+                .max(Comparator.comparingLong(member -> member.node().status().term()));
+    }
+
+    List<Running> running() {
+        return List.copyOf(running.values());
+    }
+
+    /** The hosts that start this group. */
+    List<Long> hosts() {
+        return List.copyOf(hosts);
+    }
+
+    long group() {
+        return group;
+    }
+
+    Invariants invariants() {
+        return invariants;
+    }
+
+    CounterHistory history() {
+        return history;
+    }
+
+    /** Adds the status of each member to the trace, and returns a violation for the caller to throw. */
+    Violation broken(String promise, String how) {
+        running.values()
+                .forEach(member -> world.trace().tell(this + ": " + member.node().status()));
+        return invariants.broken(promise, this + " " + how);
+    }
+
+    @Override
+    public Optional<RaftStatus> status(long member) {
+        return Optional.ofNullable(running.get(member)).map(one -> one.node().status());
+    }
+
+    @Override
+    public boolean hadDiskFault(long member) {
+        return world.hadDiskFault(member);
+    }
+
+    @Override
+    public Optional<DurableLog> afterCrash(long member) {
+        return isRecovering(member) ? Optional.empty() : world.afterCrash(member, group);
+    }
+
+    @Override
+    public String toString() {
+        return "shard " + group;
+    }
+
+    /** Traces the elections, and treats a failure of the group as one of its process. */
+    private final class Observer implements RaftObserver {
+        private final SimulatedMember process;
+
+        Observer(SimulatedMember process) {
+            this.process = process;
+        }
+
+        @Override
+        public void roleChanged(RoleName role, long term) {
+            if (role == RoleName.LEADER) {
+                world.trace()
+                        .tell(Shard.this + ": member " + process.id() + " leads in term " + term);
+            }
+        }
+
+        @Override
+        public void restored(AppliedState at) {
+            world.marks().see(Marks.Point.SHARD_INSTALLS_A_SNAPSHOT);
+        }
+
+        @Override
+        public void stopped(Optional<Throwable> failure) {
+            if (failure.isPresent()) {
+                world.trace().tell(
+                        Shard.this + ": member " + process.id() + " stopped: " + failure.get());
+                world.stopped(process, failure);
+            }
+        }
+    }
+}

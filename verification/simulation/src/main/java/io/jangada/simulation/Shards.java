@@ -1,0 +1,92 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The groups that run beside the server's group in a seed with many groups. They share its hosts, so every fault of a machine, a disk or a
+ * link hits them too. In other seeds, and in restored or forced clusters, there are none.
+ */
+final class Shards {
+    /** Tests and planted bugs use the seeds below this one for the server's group alone. */
+    static final long FIRST_SEED = 1_000;
+    /** From the first seed on, every fourth one has shards. */
+    static final int SEED_STEP = 4;
+    /** Above the numbers of the server's group and of the {@link QuietGroup}s. */
+    private static final long FIRST_GROUP = 1_001;
+    private static final int COUNT_MIN = 6;
+    private static final int COUNT_MAX = 24;
+
+    private final World world;
+    private final Map<Long, Shard> shards = new TreeMap<>();
+    private List<Long> hosts = List.of();
+
+    Shards(World world) {
+        this.world = world;
+    }
+
+    static boolean exist(long seed) {
+        return seed >= FIRST_SEED && seed % SEED_STEP == 0;
+    }
+
+    /** Spreads the seed's shards over {@code founders}. Most have three voters; some have one on each host. */
+    void place(List<Long> founders) {
+        if (!exist(world.scenario().seed())) {
+            return;
+        }
+        hosts = List.copyOf(founders);
+        Chance chance = Chance.of(world.scenario().seed(), "shards");
+        int count = chance.between(COUNT_MIN, COUNT_MAX);
+        world.trace().tell("the hosts run " + count + " shards");
+        for (long group = FIRST_GROUP; group < FIRST_GROUP + count; group++) {
+            List<Long> voters = new ArrayList<>(hosts);
+            int voterCount = chance.once(6) ? hosts.size() : 3;
+            while (voters.size() > voterCount) {
+                voters.remove(chance.oneOf(voters));
+            }
+            shards.put(group, new Shard(world, group, voters));
+        }
+    }
+
+    /** The size of the apply pool of {@code host}. */
+    int applyThreads(long host) {
+        return isEmpty()
+                ? 1
+                : Chance.of(world.scenario().seed(), "apply pool " + host).between(1, 3);
+    }
+
+    boolean isEmpty() {
+        return shards.isEmpty();
+    }
+
+    List<Shard> all() {
+        return List.copyOf(shards.values());
+    }
+
+    Optional<Shard> find(long group) {
+        return Optional.ofNullable(shards.get(group));
+    }
+
+    /** The hosts that may run shards. The server's group never removes them, since that would end their processes. */
+    List<Long> hosts() {
+        return hosts;
+    }
+
+    /** The shards that have a member on {@code host}. */
+    List<Shard> on(long host) {
+        return shards.values().stream().filter(shard -> shard.hosts().contains(host)).toList();
+    }
+
+    /** Whether every shard would survive the loss of one disk. */
+    boolean mayLoseADisk() {
+        return shards.values().stream().allMatch(Shard::mayLoseADisk);
+    }
+
+    boolean areSettled() {
+        return shards.values().stream().allMatch(Shard::isSettled);
+    }
+}
