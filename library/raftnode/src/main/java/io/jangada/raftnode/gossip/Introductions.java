@@ -129,7 +129,7 @@ public final class Introductions {
     private void send(long peer, Report report) {
         Introduction introduction = new Introduction(report, ownAddresses(), versions.own(),
                 disks.ownFullGroups(), clocks.ownMillis(), skips.ownFor(peer), pace.ownKeepsUp(),
-                pace.ownIsLazy());
+                pace.ownIsLazy(), true);
         host.network().sendNote(peer, introduction.encode());
     }
 

@@ -74,10 +74,11 @@ public sealed interface PeerMessage {
      * @param skips the entries that the sender has skipped; since version 2
      * @param keepsUp whether none of the sender's state machines lags; false before version 3
      * @param isLazy whether the sender is lazy in all its groups; false before version 3
+     * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
             GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp,
-            boolean isLazy) implements PeerMessage {
+            boolean isLazy, boolean knowsManyGroups) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;
@@ -101,6 +102,7 @@ public sealed interface PeerMessage {
             skips.write(out);
             out.flag(keepsUp);
             out.flag(isLazy);
+            out.flag(knowsManyGroups);
         }
 
         private static Introduction read(FieldReader in) {
@@ -117,8 +119,10 @@ public sealed interface PeerMessage {
             Skips skips = in.hasMore() ? Skips.read(in) : Skips.NONE;
             boolean keepsUp = in.hasMore() && in.flag();
             boolean isLazy = in.hasMore() && in.flag();
+            boolean knowsManyGroups = in.hasMore() && in.flag();
             return new Introduction(new Report(run, follows, known, asks, durable, losses),
-                    addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy);
+                    addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
+                    knowsManyGroups);
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {

@@ -70,8 +70,8 @@ class PeerMessageTest {
 
     @Test
     void anIntroductionBeginsWithTheBytesOfEachRelease() {
-        assertEncoding(introduction(true, false), sample(V2, "introduction").concat(hex("0100")));
-        assertEncoding(introduction(false, true), sample(V2, "introduction").concat(hex("0001")));
+        assertEncoding(introduction(true, false), sample(V2, "introduction").concat(hex("010000")));
+        assertEncoding(introduction(false, true), sample(V2, "introduction").concat(hex("000101")));
         assertThat(introduction(true, true).encode().toByteArray())
                 .startsWith(sample(V1, "introduction").toByteArray());
     }
@@ -81,7 +81,8 @@ class PeerMessageTest {
         assertThat(PeerMessage.decode(sample(V2, "introduction")))
                 .contains(introduction(false, false));
         assertThat(PeerMessage.decode(sample(V1, "introduction"))).contains(
-                new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false));
+                new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false,
+                        false));
     }
 
     @Test
@@ -137,7 +138,7 @@ class PeerMessageTest {
         int skips = wallMillis + Long.BYTES;
         int keepsUp = sample(V2, "introduction").size();
         assertThat(readablePrefixes(introduction(true, true)))
-                .containsExactly(fullDisks, wallMillis, skips, keepsUp, keepsUp + 1);
+                .containsExactly(fullDisks, wallMillis, skips, keepsUp, keepsUp + 1, keepsUp + 2);
     }
 
     @Test
@@ -229,7 +230,7 @@ class PeerMessageTest {
         Skips skips = new Skips(Map.of(1L, Set.of(new EntryId(2, 1), new EntryId(1, 9))),
                 Set.of(7L));
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.of(Set.of(4L)), 1234, skips, keepsUp,
-                isLazy);
+                isLazy, isLazy);
     }
 
     /** An introduction with every field filled for so many groups. */
@@ -242,7 +243,7 @@ class PeerMessageTest {
                 report(all, byGroup(groups, EntryId.ZERO),
                         byGroup(groups, new Report.Loss(1, true))),
                 List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
-                new Skips(skipped, skipped.keySet()), true, true);
+                new Skips(skipped, skipped.keySet()), true, true, true);
     }
 
     private static Report report(GroupSet asks, Map<Long, EntryId> durable,
