@@ -11,6 +11,7 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -150,7 +151,7 @@ final class LifeCycle {
         introductions.removeGroup(group);
         parts.peers().discarded(group);
         onWalLoop(group, () -> parts.writer().discard(group));
-        parts.snapshots().deleteBefore(group, Long.MAX_VALUE);
+        Snapshots.deleteAll(parts, group);
         found.add(group);
         discarded.add(group);
         begun.remove(group);

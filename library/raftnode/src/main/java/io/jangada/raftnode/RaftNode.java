@@ -159,6 +159,23 @@ public final class RaftNode<R> {
         return running.get().export(file);
     }
 
+    /**
+     * Makes this member's state durable now, and removes old log entries as after any snapshot. A state machine with its own storage
+     * {@linkplain StateSnapshot#persist persists}; for others, the host writes a file. The snapshot has every command that this member had
+     * applied at the time of the call. It needs no leader. Calls that wait share one snapshot.
+     *
+     * @return the snapshot's position. The node loop completes the future, however long the snapshot takes. It fails with the error if the
+     *     file cannot be written, and with an {@link IllegalStateException} if the group stops or this member has no state yet
+     */
+    public CompletableFuture<AppliedState> takeSnapshot() {
+        return running.get().takeSnapshot();
+    }
+
+    /** The snapshots that this member is making, sending, receiving or restoring; mostly none. This call is cheap, and wakes no group. */
+    public List<SnapshotProgress> snapshotProgress() {
+        return running.get().snapshotProgress();
+    }
+
     /** The current status of this member in the group. This call is cheap. */
     public RaftStatus status() {
         return running.get().status();

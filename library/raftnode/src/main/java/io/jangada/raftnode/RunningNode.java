@@ -168,7 +168,7 @@ final class RunningNode<R> {
                         ? sessions.idleMax()
                         : Duration.ZERO);
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
-                || machine instanceof SessionStateMachine<?>;
+                || (machine instanceof SessionStateMachine<?> && !machine.isPersistent());
         outbox = new Outbox(parts, introductions.pace()::isLazy);
         LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
                 List.of(proposer.commands(), proposer.changes()));
@@ -211,7 +211,7 @@ final class RunningNode<R> {
             GroupRecovery.LogWriter marks,
             Introductions introductions) throws IOException {
         GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
-        Snapshots snapshots = new Snapshots(config, host, peers, machine.isPersistent());
+        Snapshots snapshots = new Snapshots(config, host, peers, machine);
         GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
                 marks).recover(snapshots);
         RunningNode<R> started = new RunningNode<>(config, host, machine, recovered, snapshots,
@@ -297,6 +297,14 @@ final class RunningNode<R> {
     CompletableFuture<GroupExport> export(Path file) {
         return exporter.export(new ExportFile(parts.host().disk(), requireNonNull(file, "file")),
                 ended);
+    }
+
+    CompletableFuture<AppliedState> takeSnapshot() {
+        return parts.snapshots().request();
+    }
+
+    List<SnapshotProgress> snapshotProgress() {
+        return stopped.get() ? List.of() : parts.snapshots().progress();
     }
 
     RaftStatus status() {
@@ -597,7 +605,7 @@ final class RunningNode<R> {
         membership.stop();
         versions.stop();
         parts.storage().release();
-        parts.host().snapshotSlots().leave(parts.config().group());
+        parts.snapshots().stop();
         ended.complete(null);
         parts.standing().stopped(failure);
     }

@@ -7,7 +7,9 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.sessions.RowChanges;
 import io.jangada.raftnode.sessions.SessionCommand;
+import io.jangada.raftnode.sessions.SessionRows;
 import io.jangada.raftnode.sessions.SessionTable;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -16,7 +18,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -25,8 +29,8 @@ import java.util.List;
  * state machine, which needs no knowledge of sessions. The table of sessions is part of the
  * replicated state: snapshots include it, and {@link SessionLimits} bounds it.
  *
- * <p>The wrapped state machine must keep its state in memory: with a storage of its own, it could
- * not change its state and the table in one atomic write. It gets one command at a time.
+ * <p>The wrapped state machine gets one command at a time. If it has its own storage, it must be a {@link StagedStateMachine}, which stores
+ * its state and the table in one atomic write.
  *
  * <p>Threads: see {@link StateMachine}.
  *
@@ -38,20 +42,23 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final SessionTable table;
     private final Duration idleMax;
     private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
+    /** The position of a state machine in memory, which does not see every entry. */
     private AppliedState at = AppliedState.NONE;
+    /** Whether the table equals the rows of a staged state machine. An idle group never reads them. */
+    private boolean isLoaded;
 
     /**
      * Wraps {@code machine}.
      *
      * @param limits the same on all members
      * @throws IllegalArgumentException if {@code machine} keeps its state in a storage of its
-     *     own
+     *     own and is not a {@link StagedStateMachine}
      */
     public SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec,
             SessionLimits limits) {
-        if (machine.isPersistent()) {
+        if (machine.isPersistent() && !(machine instanceof StagedStateMachine)) {
             throw new IllegalArgumentException("the state machine behind the sessions has a storage"
-                    + " of its own; sessions need one in memory");
+                    + " of its own; sessions need one in memory, or a StagedStateMachine");
         }
         this.machine = machine;
         this.codec = codec;
@@ -70,11 +77,17 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public boolean isPersistent() {
-        return false;
+        return machine instanceof StagedStateMachine;
+    }
+
+    @Override
+    public boolean hasFileSnapshots() {
+        return machine.hasFileSnapshots();
     }
 
     @Override
     public AppliedState recover() throws IOException {
+        isLoaded = false;
         return machine.recover();
     }
 
@@ -86,7 +99,39 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public List<SessionAnswer<R>> apply(List<Command> batch) {
-        return oneByOne.apply(batch, this::applyOne);
+        return machine instanceof StagedStateMachine<R> staged
+                ? stageAndCommit(staged, batch)
+                : oneByOne.apply(batch, this::applyOne);
+    }
+
+    /* A command that fails may have staged half of its effects, so the whole batch fails with it. */
+    private List<SessionAnswer<R>> stageAndCommit(StagedStateMachine<R> staged,
+            List<Command> batch) {
+        RowChanges changes = new RowChanges();
+        List<SessionAnswer<R>> answers = new ArrayList<>(batch.size());
+        try {
+            maybeLoad(staged);
+            table.recordIn(changes);
+            for (Command command : batch) {
+                answers.add(applyOne(command));
+                Interrupts.clear();
+            }
+            staged.commit(batch.getLast().id(), changes.putRows(), changes.deletedRows());
+            return answers;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            table.recordIn(null);
+        }
+    }
+
+    private void maybeLoad(StagedStateMachine<R> staged) throws IOException {
+        if (!isLoaded) {
+            SessionRows rows = new SessionRows();
+            staged.readSessionRows(rows::add);
+            rows.loadInto(table);
+            isLoaded = true;
+        }
     }
 
     private SessionAnswer<R> applyOne(Command command) {
@@ -137,7 +182,14 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     }
 
     private R applyNow(EntryId id, Bytes body) {
-        return machine.apply(List.of(new Command(id, body))).getFirst();
+        Command command = new Command(id, body);
+        try {
+            return machine instanceof StagedStateMachine<R> staged
+                    ? staged.stage(command)
+                    : machine.apply(List.of(command)).getFirst();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -148,6 +200,9 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public StateSnapshot snapshot() {
+        if (isPersistent()) {
+            return machine.snapshot();
+        }
         ByteArrayOutputStream sessions = new ByteArrayOutputStream();
         try {
             table.writeTo(new DataOutputStream(sessions));
@@ -160,8 +215,17 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     @Override
     public void restore(AppliedState state, InputStream in) throws IOException {
         at = state;
-        table.readFrom(new DataInputStream(in));
+        isLoaded = false;
+        if (!isPersistent()) {
+            table.readFrom(new DataInputStream(in));
+        }
         machine.restore(state, in);
+    }
+
+    @Override
+    public void restoreFiles(AppliedState state, Path directory) throws IOException {
+        isLoaded = false;
+        machine.restoreFiles(state, directory);
     }
 
     /** The table, followed by the state of the wrapped machine. */

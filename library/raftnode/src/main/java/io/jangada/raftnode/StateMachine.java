@@ -6,6 +6,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -80,7 +81,32 @@ public interface StateMachine<R> {
 
     /**
      * Replaces the whole state with {@code in}, which {@link StateSnapshot#writeTo} wrote on some
-     * member. A state machine with its own storage makes the new state durable before it returns.
+     * member. A state machine with its own storage stores {@code at} as its position, and makes the new state durable before it returns.
+     * After a crash in this method, {@link #recover} must return the old state, the new one, or {@link AppliedState#NONE}. Unless it
+     * returns the new one, the host repeats the call.
      */
     void restore(AppliedState at, InputStream in) throws IOException;
+
+    /**
+     * Whether the state machine implements {@link StateSnapshot#writeFiles} and {@link #restoreFiles}; by default it does not. It must then
+     * have its own storage. Two members that both return true exchange snapshots as files. Exports and other members still use the stream
+     * of {@link StateSnapshot#writeTo}. The thread that starts the group calls this.
+     */
+    default boolean hasFileSnapshots() {
+        return false;
+    }
+
+    /**
+     * Like {@link #restore}, for the files that {@link StateSnapshot#writeFiles} wrote on another member. Their content is verified and
+     * durable. Take them over by renaming or linking them, or rename the whole directory. The host deletes whatever remains.
+     *
+     * <p>The host keeps a second link to each file until this method returns, to repeat the call after a crash. So do not write into a file
+     * before the new state is durable.
+     *
+     * @param directory has exactly those files; it is inside the host's directory of snapshots
+     */
+    default void restoreFiles(AppliedState at, Path directory) throws IOException {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement restoreFiles");
+    }
 }

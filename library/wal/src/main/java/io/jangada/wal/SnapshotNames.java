@@ -8,7 +8,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 /**
- * The names of a store's complete snapshots: {@code <group>-<term>-<index>.snap} in hexadecimal. They stay in memory, so that no group has
+ * The names of a store's files. Each begins with {@code <group>-<term>-<index>} in hexadecimal. They stay in memory, so that no group has
  * to list the files of all groups. Thread-safe: one lock.
  */
 final class SnapshotNames {
@@ -25,7 +25,12 @@ final class SnapshotNames {
                 + HEX.toHexDigits(id.index());
     }
 
-    static boolean isSnapshot(String name) {
+    /** The name that a temporary file will get, or that a damaged one had. */
+    static String completeName(String name) {
+        return name.substring(0, name.indexOf('.')) + SUFFIX;
+    }
+
+    private static boolean isSnapshot(String name) {
         return NAME.matcher(name).matches();
     }
 
@@ -42,9 +47,14 @@ final class SnapshotNames {
         names.remove(name);
     }
 
-    /** The names of {@code group}, by falling term and index. */
-    synchronized List<String> newestFirst(long group) {
+    /** The complete snapshots of {@code group}, by falling term and index. */
+    List<String> newestFirst(long group) {
+        return all(group).reversed().stream().filter(SnapshotNames::isSnapshot).toList();
+    }
+
+    /** All files of {@code group}, also temporary and damaged ones. */
+    synchronized List<String> all(long group) {
         String prefix = HEX.toHexDigits(group);
-        return List.copyOf(names.subSet(prefix, prefix + Character.MAX_VALUE).reversed());
+        return List.copyOf(names.subSet(prefix, prefix + Character.MAX_VALUE));
     }
 }

@@ -74,8 +74,6 @@ public final class SnapshotStore implements AutoCloseable {
                 disk.delete(directory.resolve(name));
             } else if (name.contains(SUFFIX)) {
                 disk.protect(directory.resolve(name));
-            }
-            if (SnapshotNames.isSnapshot(name)) {
                 store.names.add(name);
             }
         }
@@ -129,6 +127,7 @@ public final class SnapshotStore implements AutoCloseable {
             } catch (SnapshotDamagedException damaged) {
                 setAside(path, damaged);
                 names.remove(name);
+                names.add(name + BROKEN_SUFFIX);
             } catch (NoSuchFileException missing) {
                 if (disk.exists(path)) {
                     throw missing; // A link without a target, such as a volume that is not mounted.
@@ -171,6 +170,11 @@ public final class SnapshotStore implements AutoCloseable {
         holds.computeIfPresent(path, (ignored, count) -> count == 1 ? null : count - 1);
     }
 
+    /** The directory of the files. The store leaves its subdirectories alone. */
+    public Path directory() {
+        return directory;
+    }
+
     /** The free disk space for this directory. Any thread. */
     public long freeBytes() throws IOException {
         return disk.freeBytes(directory);
@@ -186,6 +190,22 @@ public final class SnapshotStore implements AutoCloseable {
                 deleteUnlessHeld(name);
             }
         }
+    }
+
+    /**
+     * Deletes all files of {@code group} durably, also those that are on hold or damaged. A writer or receiver that has begun can no longer
+     * commit. Any thread that may block.
+     */
+    public void deleteGroup(long group) throws IOException {
+        for (String name : names.all(group)) {
+            // A temporary file may be getting its name at this moment.
+            Path complete = directory.resolve(SnapshotNames.completeName(name));
+            disk.delete(directory.resolve(name));
+            disk.delete(complete);
+            holds.remove(complete);
+            names.remove(name);
+        }
+        disk.syncDirectory(directory);
     }
 
     /** Whether {@code group} has a snapshot before {@code index}. Does not block. Any thread. */
@@ -247,6 +267,7 @@ public final class SnapshotStore implements AutoCloseable {
         } finally { // After a failure, the file may have its name too.
             names.add(stem(header.group(), header.id()) + SUFFIX);
         }
+        names.remove(String.valueOf(temporary.path().getFileName()));
         retain(header.group());
         return new SnapshotFile(disk, path, header, temporary.bytes(), contentId);
     }
@@ -286,6 +307,9 @@ public final class SnapshotStore implements AutoCloseable {
 
     private SnapshotTemporary temporary(long group, EntryId id) throws IOException {
         String name = stem(group, id) + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX;
-        return new SnapshotTemporary(disk, directory.resolve(name));
+        var temporary = new SnapshotTemporary(disk, directory.resolve(name),
+                () -> names.remove(name));
+        names.add(name);
+        return temporary;
     }
 }

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 final class SnapshotTemporary {
     private final Disk disk;
     private final Path path;
+    private final Runnable deleted;
     private DiskFile file;
     private long bytes;
     private boolean ended;
 
-    SnapshotTemporary(Disk disk, Path path) throws IOException {
+    SnapshotTemporary(Disk disk, Path path, Runnable deleted) throws IOException {
+        this.deleted = deleted;
         this.disk = disk;
         this.path = path;
         disk.delete(path);
@@ -69,6 +71,7 @@ final class SnapshotTemporary {
             ended = true;
             file.close();
             disk.delete(path);
+            deleted.run();
         }
     }
 

@@ -157,7 +157,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         if (window == 0) {
             sent = position;
             acked = position;
-            if (position > 0) {
+            if (position > 1) { // A set of files always begins at byte 1.
                 LOG.log(System.Logger.Level.INFO, () -> "snapshot index="
                         + message.snapshot().index() + " to peer="
                         + Long.toHexString(message.to()) + " goes on at byte=" + position);

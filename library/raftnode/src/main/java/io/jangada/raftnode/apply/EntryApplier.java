@@ -18,10 +18,9 @@ import io.jangada.raftnode.entries.ConfChangeEntries;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.snapshots.ReceivedSnapshot;
 import io.jangada.raftnode.trace.Timeline;
-import io.jangada.wal.SnapshotFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +81,7 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     private record Entries(StorageApply apply) implements Work {}
 
-    private record Restore(SnapshotFile file, Runnable then) implements Work {}
+    private record Restore(ReceivedSnapshot file, Runnable then) implements Work {}
 
     private record Wait(long index, Waiter waiter) {}
 
@@ -152,7 +151,7 @@ public final class EntryApplier<R> implements AppliedIndex {
      * Queues the replacement of the state by {@code file}. Then {@code then} runs on the apply
      * loop.
      */
-    public void restore(SnapshotFile file, Runnable then) {
+    public void restore(ReceivedSnapshot file, Runnable then) {
         inbox.offer(new Restore(file, then));
         wake();
     }
@@ -237,7 +236,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                     current = apply;
                     position = 0;
                 }
-                case Restore(SnapshotFile file, Runnable then) -> restoreNow(file, then);
+                case Restore(ReceivedSnapshot file, Runnable then) -> restoreNow(file, then);
             }
         }
         flush();
@@ -351,27 +350,27 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
     }
 
-    private void restoreNow(SnapshotFile file, Runnable then) {
+    private void restoreNow(ReceivedSnapshot file, Runnable then) {
         flush();
-        AppliedState at = new AppliedState(file.id(), file.confState());
+        AppliedState at = file.at();
         if (at.index() <= applied) {
             then.run();
         } else if (loop.mayRestoreAside(applied > 0)) {
             blocked = true;
-            loop.restoreAside(() -> replaceState(file, at), () -> {
+            loop.restoreAside(() -> replaceState(file), () -> {
                 blocked = false;
                 restored(at, then);
                 drain();
             });
         } else {
-            replaceState(file, at);
+            replaceState(file);
             restored(at, then);
         }
     }
 
-    private void replaceState(SnapshotFile file, AppliedState at) {
-        try (InputStream in = file.open()) {
-            machine.restore(at, in);
+    private void replaceState(ReceivedSnapshot file) {
+        try {
+            file.restoreInto(machine);
         } catch (IOException e) {
             throw new UncheckedIOException("the snapshot " + file + " cannot be restored", e);
         }

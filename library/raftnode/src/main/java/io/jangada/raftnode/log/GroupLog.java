@@ -15,8 +15,8 @@ import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.WalClient;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.snapshots.ReceivedSnapshot;
 import io.jangada.raftnode.snapshots.Snapshots;
-import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -197,7 +197,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     }
 
     private void restore(StorageAppend append) {
-        SnapshotFile file = parts.snapshots().take(append.snapshot().id());
+        ReceivedSnapshot file = parts.snapshots().take(append.snapshot().id());
         if (file == null) {
             throw new IllegalStateException(
                     "no file for the snapshot " + append.snapshot().id());
@@ -208,7 +208,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             parts.standing().confState(append.snapshot().index(), append.snapshot().confState());
             parts.peers().changed(append.snapshot().confState(),
                     MemberAddresses.decode(append.snapshot().data()), parts.standing());
-            parts.snapshots().restored(file);
+            parts.snapshots().restored();
             parts.snapshots().countFrom(append.snapshot().index());
             finish(append);
             tellDurable();

@@ -18,6 +18,7 @@ import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.LogMemory;
 import io.jangada.raftnode.host.Turns;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
@@ -124,6 +125,9 @@ public final class GroupRecovery {
     public Recovered recover(SnapshotSource source) throws IOException {
         readLog();
         AppliedState applied = machine.recover();
+        if (source instanceof Snapshots running) {
+            applied = running.recoverFiles(machine, applied, mark.id());
+        }
         if (mark.index() == 0 && hardState.isEmpty() && applied.index() == 0
                 && config.start() == GroupStart.NEW) {
             rewrite(false, new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers()));

@@ -12,6 +12,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -23,11 +24,16 @@ import java.util.List;
  */
 public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine<R> {
 
-    // Only the thread that starts the group calls the next three methods. Its interrupt flag
+    // Only the thread that starts the group calls the next four methods. Its interrupt flag
     // belongs to the application.
     @Override
     public boolean isPersistent() {
         return machine.isPersistent();
+    }
+
+    @Override
+    public boolean hasFileSnapshots() {
+        return machine.hasFileSnapshots();
     }
 
     @Override
@@ -76,6 +82,15 @@ public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine
         }
     }
 
+    @Override
+    public void restoreFiles(AppliedState at, Path directory) throws IOException {
+        try {
+            machine.restoreFiles(at, directory);
+        } finally {
+            Interrupts.clear();
+        }
+    }
+
     private record Snapshot(StateSnapshot state) implements StateSnapshot {
         @Override
         public AppliedState at() {
@@ -99,6 +114,15 @@ public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine
         public void writeTo(OutputStream out) throws IOException {
             try {
                 state.writeTo(new Output(out));
+            } finally {
+                Interrupts.clear();
+            }
+        }
+
+        @Override
+        public AppliedState writeFiles(Path directory) throws IOException {
+            try {
+                return state.writeFiles(directory);
             } finally {
                 Interrupts.clear();
             }

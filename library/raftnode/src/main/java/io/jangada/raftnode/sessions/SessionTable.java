@@ -8,7 +8,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +27,17 @@ public final class SessionTable {
 
     /** A session with its results by command number. */
     public static final class Entry {
-        private final TreeMap<Long, Bytes> answers = new TreeMap<>();
-        private long firstOpen = 1;
-        private long lastMillis;
+        final long id;
+        final TreeMap<Long, Bytes> answers = new TreeMap<>();
+        long firstOpen = 1;
+        long lastMillis;
+        /** The number of its last use. Stored rows need it to keep the order of the sessions. */
+        long lastUse;
         private long bytes = OVERHEAD_BYTES;
+
+        Entry(long id) {
+            this.id = id;
+        }
 
         /**
          * Whether the client has received the result of {@code number}, so that the table has
@@ -49,7 +58,10 @@ public final class SessionTable {
     /** In the order of their last use; the session that was idle longest comes first. */
     private final LinkedHashMap<Long, Entry> sessions = new LinkedHashMap<>();
     private long nowMillis;
+    private long useCount;
     private long bytes;
+    /** Null unless a state machine stores the table and is applying a batch. */
+    private @Nullable RowChanges changes;
 
     public SessionTable(SessionLimits limits) {
         this.limits = limits;
@@ -63,20 +75,25 @@ public final class SessionTable {
         return bytes;
     }
 
+    /** Records the changes of the {@linkplain SessionRows rows} in {@code target} from now on; null ends the recording. */
+    public void recordIn(@Nullable RowChanges target) {
+        changes = target;
+    }
+
     /** Opens {@code session}. */
     public void open(long session, long millis) {
         timeIs(millis);
-        Entry opened = new Entry();
-        opened.lastMillis = nowMillis;
+        close(session); // A table that was copied from another group may have this ID.
+        Entry opened = new Entry(session);
         bytes += opened.bytes;
-        sessions.put(session, opened);
+        putLast(opened);
         evict();
     }
 
     public void close(long session) {
         Entry closed = sessions.remove(session);
         if (closed != null) {
-            bytes -= closed.bytes;
+            removed(closed);
         }
     }
 
@@ -89,10 +106,16 @@ public final class SessionTable {
         timeIs(millis);
         Entry used = sessions.remove(session);
         if (used != null) {
-            used.lastMillis = nowMillis;
-            sessions.put(session, used);
+            putLast(used);
         }
         return used;
+    }
+
+    private void putLast(Entry session) {
+        session.lastMillis = nowMillis;
+        session.lastUse = useCount;
+        sessions.put(session.id, session);
+        recordSession(session);
     }
 
     /** Drops the results below {@code firstOpen}. */
@@ -101,6 +124,8 @@ public final class SessionTable {
             session.firstOpen = firstOpen;
             Map<Long, Bytes> old = session.answers.headMap(firstOpen);
             old.values().forEach(answer -> account(session, -size(answer)));
+            recordSession(session);
+            recordDropped(session, old.keySet());
             old.clear();
         }
     }
@@ -108,6 +133,9 @@ public final class SessionTable {
     /** Stores the result of {@code number}. */
     public void keep(Entry session, long number, Bytes answer) {
         session.answers.put(number, answer);
+        if (changes != null) {
+            changes.put(SessionRows.key(session, number), answer);
+        }
         account(session, size(answer));
         evict();
     }
@@ -123,13 +151,17 @@ public final class SessionTable {
 
     private void timeIs(long millis) {
         nowMillis = Math.max(nowMillis, millis);
+        useCount++;
+        if (changes != null) {
+            changes.put(SessionRows.HEAD_KEY, SessionRows.head(nowMillis, useCount));
+        }
         Iterator<Entry> oldest = sessions.values().iterator();
         while (oldest.hasNext()) {
             Entry next = oldest.next();
             if (nowMillis - next.lastMillis <= limits.idleMax().toMillis()) {
                 return;
             }
-            bytes -= next.bytes;
+            removed(next);
             oldest.remove();
         }
     }
@@ -138,13 +170,47 @@ public final class SessionTable {
         Iterator<Entry> oldest = sessions.values().iterator();
         while ((sessions.size() > limits.countMax() || bytes > limits.bytesMax())
                 && oldest.hasNext()) {
-            bytes -= oldest.next().bytes;
+            removed(oldest.next());
             oldest.remove();
         }
     }
 
-    // Writes the table into a snapshot.
+    private void removed(Entry session) {
+        bytes -= session.bytes;
+        recordDropped(session, session.answers.keySet());
+        if (changes != null) {
+            changes.delete(SessionRows.key(session));
+        }
+    }
 
+    private void recordSession(Entry session) {
+        if (changes != null) {
+            changes.put(SessionRows.key(session), SessionRows.value(session));
+        }
+    }
+
+    private void recordDropped(Entry session, Set<Long> calls) {
+        if (changes != null) {
+            for (long call : calls) {
+                changes.delete(SessionRows.key(session, call));
+            }
+        }
+    }
+
+    /** Replaces the table with a stored one, whose sessions come in the order of their last use. */
+    void replace(long storedMillis, long storedUseCount, List<Entry> stored) {
+        sessions.clear();
+        bytes = 0;
+        nowMillis = storedMillis;
+        useCount = storedUseCount;
+        for (Entry session : stored) {
+            bytes += session.bytes;
+            session.answers.values().forEach(answer -> account(session, size(answer)));
+            sessions.put(session.id, session);
+        }
+    }
+
+    /** Writes the table into a snapshot. */
     public void writeTo(DataOutputStream out) throws IOException {
         out.writeInt(VERSION);
         out.writeLong(nowMillis);
@@ -174,7 +240,7 @@ public final class SessionTable {
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             long id = in.readLong();
-            Entry session = new Entry();
+            Entry session = new Entry(id);
             session.firstOpen = in.readLong();
             session.lastMillis = in.readLong();
             int answers = in.readInt();

@@ -2,12 +2,12 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.network.SnapshotOffer;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.wal.SnapshotReceiver;
+import io.jangada.raftnode.EventLoop;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +25,16 @@ public final class PartialSnapshot {
     static final Duration KEEP = Duration.ofMinutes(10);
     private static final Logger LOGGER = System.getLogger(PartialSnapshot.class.getName());
 
-    private record Kept(SnapshotOffer offer, SnapshotReceiver receiver) {}
+    private record Kept(SnapshotOffer offer, Receiver receiver) {}
 
-    private final HostParts host;
+    private final EventLoop nodeLoop;
+    private final Executor fileWork;
     private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
 
-    /**
-     * Starts without a snapshot. The node loop of {@code host} measures the time, and background
-     * threads delete files.
-     */
-    PartialSnapshot(HostParts host) {
-        this.host = host;
+    /** Starts without a snapshot. {@code nodeLoop} measures the time, and {@code fileWork} deletes files. */
+    PartialSnapshot(EventLoop nodeLoop, Executor fileWork) {
+        this.nodeLoop = nodeLoop;
+        this.fileWork = fileWork;
     }
 
     /**
@@ -43,7 +42,7 @@ public final class PartialSnapshot {
      * If the kept content is another one, deletes it. May block.
      */
     @Nullable
-    SnapshotReceiver take(SnapshotOffer offer) throws IOException {
+    Receiver take(SnapshotOffer offer) throws IOException {
         Kept taken = kept.getAndSet(null);
         if (taken == null) {
             return null;
@@ -68,12 +67,13 @@ public final class PartialSnapshot {
      * Keeps the received part of {@code offer}. Nobody may write to {@code receiver} any more. May
      * block.
      */
-    void keep(SnapshotOffer offer, SnapshotReceiver receiver) {
+    void keep(SnapshotOffer offer, Receiver receiver) {
         Kept now = new Kept(offer, receiver);
         try {
             receiver.suspend();
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "the received part of a snapshot cannot be kept", e);
+            LOGGER.log(Level.WARNING, "the received part of a snapshot cannot be kept: {0}",
+                    e.toString());
             delete(now);
             return;
         }
@@ -81,11 +81,19 @@ public final class PartialSnapshot {
         if (before != null) {
             delete(before);
         }
-        host.nodeLoop().schedule(() -> {
+        nodeLoop.schedule(() -> {
             if (kept.compareAndSet(now, null)) {
-                host.fileWork().execute(() -> delete(now));
+                fileWork.execute(() -> delete(now));
             }
         }, KEEP.toNanos());
+    }
+
+    /** Deletes the kept part in the background. */
+    void drop() {
+        Kept old = kept.getAndSet(null);
+        if (old != null) {
+            fileWork.execute(() -> delete(old));
+        }
     }
 
     private static void delete(Kept old) {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.network.Network;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
@@ -13,14 +12,16 @@ import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.SnapshotProgress;
+import io.jangada.raftnode.SnapshotProgress.Step;
+import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.host.Instruments;
 import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.membership.GroupPeers;
-import io.jangada.wal.SnapshotFile;
-import io.jangada.wal.SnapshotReceiver;
+import io.jangada.raftnode.membership.MemberAddresses;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.disk.DiskFullException;
@@ -29,30 +30,24 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of a group. This class regularly makes the local state durable, so that the group
- * can remove old log entries. If the core asks, it makes snapshot files for lagging followers and
- * sends them. It also receives the leader's snapshots. Background threads write and read the files.
- * Belongs to the node loop, except the sink and {@link #write}, which run on the apply loop and in
- * background threads.
+ * can remove old log entries. If the core asks, it makes a snapshot for lagging followers: a stream in one file, or a set of files.
+ * {@link OutgoingSnapshots} sends those, and {@link IncomingSnapshots} receives the leader's. Belongs to the node loop, unless a method
+ * names another thread. {@link #write} and its helpers run in the background.
  */
 public final class Snapshots implements SnapshotSource {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
-    private static final int RECEIVED_MAX = 8;
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
-    private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** The operations of the group that its snapshots need. Any thread may call them. */
     public interface Group {
@@ -101,25 +96,23 @@ public final class Snapshots implements SnapshotSource {
         void failed(Exception failure);
     }
 
+    private record Restore(ReceivedSnapshot snapshot, Meters.Meter meter) {}
+
     private final long group;
     private final SnapshotStore store;
     private final SnapshotSlots slots;
-    private final Executor background;
     private final Executor fileWork;
-    private final EventLoop nodeLoop;
     private final Clock clock;
-    private final Network network;
+    private final Instruments instruments;
     private final GroupPeers peers;
     private final long snapshotCount;
     private final boolean isPersistent;
-    private final PartialSnapshot partial;
-    private final TreeMap<EntryId, SnapshotFile> received = new TreeMap<>();
-    /** The index of the last snapshot that each member was offered, while the log continues from it. */
-    private final Map<Long, Long> sent = new HashMap<>();
-    /** The number of the last offer to each member. */
-    private final Map<Long, Long> offered = new HashMap<>();
-    private long offers;
-    private final SplittableRandom pauses;
+    /** Null if the state machine has only streams. */
+    private final @Nullable FileSets sets;
+    private final Meters meters = new Meters();
+    private final SnapshotRequests requests = new SnapshotRequests();
+    private final IncomingSnapshots incoming;
+    private final OutgoingSnapshots outgoing;
     /**
      * The index of a snapshot that is made for a member, and that no member has been offered yet; 0
      * if there is none.
@@ -127,7 +120,7 @@ public final class Snapshots implements SnapshotSource {
     private long madeIndex;
     private long firstIndex = 1;
     private long countedFrom;
-    private @Nullable SnapshotFile newest;
+    private @Nullable Restore restore;
     /**
      * Whether the state is being made durable. This lasts until the group has removed old log
      * entries: until then, the log may still look full.
@@ -138,6 +131,8 @@ public final class Snapshots implements SnapshotSource {
      * is durable, the group removes old log entries meanwhile.
      */
     private boolean writing;
+    /** Whether the core has asked for a snapshot while the state was being made durable. */
+    private boolean isFileDeferred;
     /** Whether the last attempt to write a file has failed. */
     private boolean fileFailed;
     private long fileFailedNanos;
@@ -147,22 +142,44 @@ public final class Snapshots implements SnapshotSource {
     /**
      * Does nothing before a group is attached.
      *
-     * @param isPersistent whether the state machine keeps its state in its own storage
+     * @throws IllegalArgumentException if the state machine has file snapshots, but no storage
      */
-    public Snapshots(GroupConfig config, HostParts host, GroupPeers peers, boolean isPersistent) {
+    public Snapshots(GroupConfig config, HostParts host, GroupPeers peers,
+            StateMachine<?> machine) {
         this.peers = peers;
-        this.isPersistent = isPersistent;
+        isPersistent = machine.isPersistent();
         group = config.group();
         snapshotCount = config.snapshotCount();
         store = host.snapshots();
         slots = host.snapshotSlots();
-        background = host.loops().background();
         fileWork = host.fileWork();
-        nodeLoop = host.nodeLoop();
-        pauses = new SplittableRandom(group);
         clock = host.loops().clock();
-        network = host.network();
-        partial = new PartialSnapshot(host);
+        instruments = host.instruments();
+        sets = machine.hasFileSnapshots() ? FileSets.of(host, group) : null;
+        if (sets != null && !isPersistent) {
+            throw new IllegalArgumentException("the state machine of group " + group
+                    + " has file snapshots, so isPersistent must return true");
+        }
+        incoming = new IncomingSnapshots(group, this::owner, host, sets, meters);
+        outgoing = new OutgoingSnapshots(group, this::owner, host, meters);
+    }
+
+    /** Deletes all snapshots of a group that does not run, durably. Any thread that may block. */
+    public static void deleteAll(HostParts host, long group) throws IOException {
+        FileSets.deleteAll(host, group);
+        host.snapshots().deleteGroup(group);
+    }
+
+    /**
+     * Repeats a restore of files that a crash has interrupted, and returns the state machine's position. For the thread that starts the
+     * group.
+     *
+     * @param held the result of {@link StateMachine#recover}
+     * @param mark the entry after which the log begins
+     */
+    public AppliedState recoverFiles(StateMachine<?> machine, AppliedState held, EntryId mark)
+            throws IOException {
+        return sets == null ? held : sets.recover(machine, held, mark);
     }
 
     /** Attaches the group. Before that, its recovery has already used this object. */
@@ -180,12 +197,8 @@ public final class Snapshots implements SnapshotSource {
      */
     public void firstIndex(long index) {
         firstIndex = index;
-        if (newest != null && newest.id().index() < index - 1) {
-            newest = null;
-        }
-        received.values().removeIf(this::isRefused);
-        sent.values().removeIf(at -> at < index - 1);
-        offered.keySet().retainAll(peers.present());
+        incoming.releaseRefused();
+        outgoing.retain(index - 1, peers.present());
         if (!store.hasBefore(group, index - 1)) {
             return;
         }
@@ -201,9 +214,14 @@ public final class Snapshots implements SnapshotSource {
     @Override
     public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
         Set<Long> members = peers.present();
-        SnapshotFile file = newest;
-        if (file != null && isEnough(file, firstIndex - 1, members)) {
-            return new Snapshot(file.id(), file.confState(), peers.encode());
+        SendableSnapshot newest = outgoing.newest();
+        if (newest != null && isEnough(newest.at(), firstIndex - 1, members)) {
+            Bytes addresses = peers.encode();
+            return new Snapshot(newest.at().last(), newest.at().confState(),
+                    newest instanceof OutgoingFiles
+                            ? MemberAddresses.encode(MemberAddresses.decode(addresses),
+                                    Manifest.OFFERED)
+                            : addresses);
         }
         makeFile();
         throw new SnapshotTemporarilyUnavailableException();
@@ -213,9 +231,9 @@ public final class Snapshots implements SnapshotSource {
      * A member that is not in the snapshot's configuration could not use it, so an added member
      * needs a new snapshot.
      */
-    private static boolean isEnough(SnapshotFile file, long indexMin, Set<Long> members) {
-        return file.id().index() >= indexMin
-                && GroupPeers.ids(file.confState()).containsAll(members);
+    private static boolean isEnough(AppliedState at, long indexMin, Set<Long> members) {
+        return at.index() >= indexMin
+                && GroupPeers.ids(at.confState()).containsAll(members);
     }
 
     /*
@@ -223,8 +241,9 @@ public final class Snapshots implements SnapshotSource {
      * the log needs the room.
      */
     private void makeFile() {
-        if (!busy && !writing
-                && !(fileFailed && !mayRetryFile())) {
+        boolean mayWrite = !writing && (!fileFailed || mayRetryFile());
+        isFileDeferred = mayWrite && busy;
+        if (mayWrite && !busy) {
             busy = true;
             writing = true;
             fileFailed = false;
@@ -269,9 +288,40 @@ public final class Snapshots implements SnapshotSource {
         }
     }
 
+    /** See {@code RaftNode.takeSnapshot}. Any thread. */
+    public CompletableFuture<AppliedState> request() {
+        if (owner().applied() == 0) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("no snapshot: the member has no state yet"));
+        }
+        CompletableFuture<AppliedState> taken = requests.add();
+        owner().onNodeLoop(this::serveRequests);
+        return taken;
+    }
+
+    private void serveRequests() {
+        if (requests.waitForNext()) {
+            countedFrom = owner().applied();
+            if (isFileDeferred) { // Otherwise, endless requests would keep a member waiting.
+                makeFile();
+            }
+            makeDurable();
+        }
+    }
+
+    /** The steps that are running. Any thread. */
+    public List<SnapshotProgress> progress() {
+        return meters.read();
+    }
+
     private void begin(boolean fileWanted) {
-        slots.take(group, () -> owner()
-                .takeState(state -> write(state, fileWanted)));
+        requests.begin();
+        FileSets target = outgoing.isStreamWanted() ? null : sets;
+        Meters.Meter waiting = meters.begin(Step.WAITING, 0);
+        slots.take(group, () -> owner().takeState(state -> {
+            waiting.close();
+            write(state, fileWanted, target);
+        }));
     }
 
     /**
@@ -279,6 +329,7 @@ public final class Snapshots implements SnapshotSource {
      * machine has its own storage.
      */
     public long stateBytes() {
+        SendableSnapshot newest = outgoing.newest();
         return isPersistent || newest == null ? 0 : newest.bytes();
     }
 
@@ -292,10 +343,13 @@ public final class Snapshots implements SnapshotSource {
      * cannot be written, for example because the disk is full, is no such failure: the log keeps
      * its entries, and the next snapshot tries again.
      */
-    private void write(StateSnapshot state, boolean fileWanted) {
+    private void write(StateSnapshot state, boolean fileWanted, @Nullable FileSets target) {
         try (state) {
             if (isPersistent) {
-                state.persist();
+                Meters.Meter persisting = meters.begin(Step.PERSISTING, state.at().index());
+                try (persisting) {
+                    state.persist();
+                }
                 AppliedState at = state.at();
                 owner().onNodeLoop(() -> {
                     if (!writing) {
@@ -306,7 +360,7 @@ public final class Snapshots implements SnapshotSource {
                 });
             }
             if (fileWanted || !isPersistent) {
-                writeFile(state, fileWanted);
+                writeFile(state, fileWanted, target);
             }
         } catch (IOException | RuntimeException e) {
             owner().failed(e);
@@ -315,19 +369,15 @@ public final class Snapshots implements SnapshotSource {
         }
     }
 
-    /*
-     * If the file only serves a follower, it must leave room for the log. Otherwise the file allows
-     * the log to free room.
-     */
-    private void writeFile(StateSnapshot state, boolean fileWanted) {
+    private void writeFile(StateSnapshot state, boolean fileWanted, @Nullable FileSets target) {
         AppliedState at = state.at();
-        try (SnapshotWriter out = store.begin(group, at.last(), at.confState(),
-                isPersistent ? SnapshotStore.LOG_RESERVE_BYTES : 0)) {
-            state.writeTo(out);
-            SnapshotFile file = out.commit();
+        try {
+            SendableSnapshot made = target == null
+                    ? writeStream(state)
+                    : OutgoingFiles.make(target, state, meters);
             owner().onNodeLoop(() -> {
                 slots.release(group);
-                newest = file;
+                outgoing.replace(made);
                 writing = false;
                 fileFailed = false;
                 if (!isPersistent) {
@@ -337,7 +387,11 @@ public final class Snapshots implements SnapshotSource {
             });
         } catch (IOException | UncheckedIOException e) {
             boolean isStopped = e instanceof InterruptedIOException;
-            LOGGER.log(isStopped ? Level.DEBUG : Level.WARNING, "snapshot not written", e);
+            LOGGER.log(
+                    isStopped
+                            ? Level.DEBUG
+                            : instruments.levels().of(Level.WARNING, "snapshot not written", group),
+                    "snapshot not written", e);
             owner().onNodeLoop(() -> {
                 slots.release(group);
                 busy = busy && isPersistent;
@@ -348,64 +402,41 @@ public final class Snapshots implements SnapshotSource {
                 if (!isStopped) {
                     owner().notWritten(e);
                 }
+                if (!isPersistent) {
+                    requests.end().ifPresent(taken -> taken.completeExceptionally(e));
+                    serveRequests();
+                }
             });
         }
     }
 
-    private void durable(AppliedState at) {
-        owner().durable(at, () -> busy = false);
+    /*
+     * If the file only serves a follower, it must leave room for the log. Otherwise the file allows
+     * the log to free room.
+     */
+    private StreamSnapshot writeStream(StateSnapshot state) throws IOException {
+        AppliedState at = state.at();
+        try (Meters.Meter meter = meters.begin(Step.WRITING, at.index());
+                SnapshotWriter out = store.begin(group, at.last(), at.confState(),
+                        isPersistent ? SnapshotStore.LOG_RESERVE_BYTES : 0)) {
+            state.writeTo(meter.counting(out));
+            return new StreamSnapshot(store, out.commit());
+        }
     }
 
-    /** Sends the file of {@code message}, and reports to the core whether it has arrived. */
+    private void durable(AppliedState at) {
+        owner().durable(at, () -> {
+            busy = false;
+            requests.end().ifPresent(taken -> taken.complete(at));
+            serveRequests();
+        });
+    }
+
+    /** Sends the snapshot of {@code message}, and reports to the core whether it has arrived. */
     public void send(Message.InstallSnapshot message) {
         madeIndex = 0;
         owner().sending(message.to(), message.snapshot().index());
-        Long before = sent.put(message.to(), message.snapshot().index());
-        // The member's disk may be full.
-        boolean isAgain = before != null && before == message.snapshot().index();
-        long offer = ++offers;
-        offered.put(message.to(), offer);
-        long pauseNanos = isAgain ? pauses.nextLong(PAUSE_MAX_NANOS) : 0;
-        SnapshotFile file = newest;
-        if (file != null && file.id().equals(message.snapshot().id())) {
-            send(isAgain ? Level.DEBUG : Level.INFO, file, message,
-                    delivered -> report(message.to(), delivered, offer, pauseNanos));
-        } else {
-            owner().reportSnapshot(message.to(), false);
-        }
-    }
-
-    /*
-     * A member that refuses a snapshot twice may have no room for it, or may be receiving another
-     * one. This waits before it tells the core, which otherwise would offer the snapshot at each
-     * heartbeat.
-     */
-    private void report(long peer, boolean delivered, long offer, long pauseNanos) {
-        if (delivered || pauseNanos == 0) {
-            owner().reportSnapshot(peer, delivered);
-        } else {
-            nodeLoop.schedule(() -> {
-                if (Long.valueOf(offer).equals(offered.get(peer))) {
-                    owner().reportSnapshot(peer, false);
-                }
-            }, pauseNanos);
-        }
-    }
-
-    private void send(Level told, SnapshotFile file, Message.InstallSnapshot message,
-            Consumer<Boolean> delivered) {
-        background.execute(() -> {
-            try {
-                SnapshotFile.Raw raw = file.raw();
-                LOGGER.log(told, "sending snapshot group={0} to={1} index={2} bytes={3}",
-                        group, Long.toHexString(message.to()), file.id().index(), file.bytes());
-                network.sendSnapshot(group, message, new Source(file, raw), delivered);
-            } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "snapshot not sent", e);
-                owner().onNodeLoop(() -> forget(file));
-                delivered.accept(false);
-            }
-        });
+        outgoing.send(message);
     }
 
     /**
@@ -415,157 +446,37 @@ public final class Snapshots implements SnapshotSource {
      *     made from it beside the current one; the received part is then deleted
      */
     public SnapshotSink receive(SnapshotOffer offer) throws IOException {
-        SnapshotReceiver begun = partial.take(offer);
-        SnapshotReceiver receiver = begun != null
-                ? begun
-                : store.receive(group, offer.header().snapshot().id());
-        long stateBytes = isPersistent && owner().applied() > 0 ? offer.totalBytes() : 0;
-        if (offer.totalBytes() - receiver.bytes() + stateBytes > store.freeBytes()) {
-            receiver.abort();
-            throw new DiskFullException(
-                    "no room for a snapshot of " + offer.totalBytes() + " bytes");
-        }
-        return new Sink(offer, receiver);
+        return incoming.receive(offer, isPersistent && owner().applied() > 0);
     }
 
-    private void received(Message.InstallSnapshot header, SnapshotFile file) {
-        received.values().removeIf(this::isRefused);
-        SnapshotFile same = received.put(file.id(), file);
-        if (same != null) {
-            store.release(same);
-        }
-        if (received.size() > RECEIVED_MAX) {
-            store.release(received.pollFirstEntry().getValue());
-        }
-        owner().received(header);
-    }
-
-    /* The core has not accepted this snapshot, and never will. */
-    private boolean isRefused(SnapshotFile file) {
-        boolean isRefused = file.id().index() <= owner().applied();
-        if (isRefused) {
-            store.release(file);
-        }
-        return isRefused;
-    }
-
-    /**
-     * Returns the file of the snapshot {@code id}, which the core has accepted; null if there is
-     * none. The file stays until {@link #restored}.
-     */
+    /** Returns the snapshot {@code id}, which the core has accepted; null if there is none. It stays until {@link #restored}. */
     @Nullable
-    public SnapshotFile take(EntryId id) {
-        SnapshotFile file = received.remove(id);
-        Map<EntryId, SnapshotFile> older = received.headMap(id);
-        older.values().forEach(store::release);
-        older.clear();
-        if (file != null) {
-            newest = file;
+    public ReceivedSnapshot take(EntryId id) {
+        ReceivedSnapshot taken = incoming.take(id);
+        if (taken != null) {
+            restore = new Restore(taken, meters.begin(Step.RESTORING, id.index()));
+            // The state machine takes a set of files over, so only a stream can be sent on.
+            outgoing.replace(taken instanceof StreamSnapshot stream ? stream : null);
         }
-        return file;
+        return taken;
     }
 
-    /** Records that the state machine has restored {@code file}. */
-    public void restored(SnapshotFile file) {
-        store.release(file);
+    /** Records that the state machine has restored the snapshot from {@link #take}. */
+    public void restored() {
+        Restore done = Objects.requireNonNull(restore);
+        restore = null;
+        done.meter().close();
+        done.snapshot().release();
     }
 
-    /**
-     * A file that is damaged or unreadable is not offered again; the next request makes a new one.
-     */
-    private void forget(SnapshotFile unreadable) {
-        if (newest == unreadable) {
-            newest = null;
+    /** Records that the group has stopped. A snapshot that the next start may need stays on the disk. */
+    public void stop() {
+        slots.leave(group);
+        incoming.stop();
+        outgoing.replace(null);
+        if (restore != null && restore.snapshot() instanceof StreamSnapshot stream) {
+            stream.release();
         }
-    }
-
-    private final class Source implements io.jangada.network.SnapshotSource {
-        private final SnapshotFile file;
-        private final SnapshotFile.Raw raw;
-
-        Source(SnapshotFile file, SnapshotFile.Raw raw) {
-            this.file = file;
-            this.raw = raw;
-        }
-
-        @Override
-        public long totalBytes() {
-            return file.bytes();
-        }
-
-        @Override
-        public long contentId() {
-            return file.contentId();
-        }
-
-        @Override
-        public void read(long position, ByteBuffer target) throws IOException {
-            try {
-                raw.read(position, target);
-            } catch (IOException e) {
-                owner().onNodeLoop(() -> forget(file));
-                throw e;
-            }
-        }
-
-        @Override
-        public void close() {
-            try {
-                raw.close();
-            } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "snapshot file not closed", e);
-            }
-        }
-    }
-
-    private final class Sink implements SnapshotSink {
-        private final SnapshotOffer offer;
-        private final SnapshotReceiver receiver;
-        private boolean committing;
-
-        Sink(SnapshotOffer offer, SnapshotReceiver receiver) {
-            this.offer = offer;
-            this.receiver = receiver;
-        }
-
-        @Override
-        public long position() {
-            return receiver.bytes();
-        }
-
-        @Override
-        public void write(long position, Bytes part) throws IOException {
-            if (position != receiver.bytes()) {
-                throw new IOException("a part at " + position + " came after "
-                        + receiver.bytes() + " bytes");
-            }
-            receiver.write(part.asByteBuffer());
-        }
-
-        @Override
-        public boolean complete() throws IOException {
-            committing = true;
-            SnapshotFile file = receiver.commit();
-            Message.InstallSnapshot header = offer.header();
-            if (!file.confState().equals(header.snapshot().confState())) {
-                throw new IOException("the snapshot's members differ from those in its header");
-            }
-            owner().onNodeLoop(() -> received(header, file));
-            return true;
-        }
-
-        /** If a complete file is invalid, its content is of no use for another transfer. */
-        @Override
-        public void abort() {
-            if (!committing) {
-                partial.keep(offer, receiver);
-                return;
-            }
-            try {
-                receiver.abort();
-            } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "cannot delete the received part of a snapshot", e);
-            }
-        }
+        requests.stop();
     }
 }

@@ -3,34 +3,15 @@ package io.jangada.raftnode.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.LoopbackHub;
-import io.jangada.network.Network;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.Instruments;
-import io.jangada.raftnode.host.LogMemory;
-import io.jangada.raftnode.host.SnapshotSlots;
-import io.jangada.raftnode.host.Turns;
-import io.jangada.raftnode.host.WalWriter;
-import io.jangada.raftnode.loops.ApplyPool;
-import io.jangada.raftnode.loops.FileWork;
-import io.jangada.raftnode.membership.HostPeers;
-import io.jangada.raftnode.recovery.MemberFile;
-import io.jangada.raftnode.recovery.MemberRecord;
-import io.jangada.wal.SlotFile;
-import io.jangada.wal.SnapshotReceiver;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.Wal;
-import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
@@ -38,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,28 +38,12 @@ class PartialSnapshotTest {
     @BeforeEach
     void open() throws IOException {
         store = SnapshotStore.open(disk, DIRECTORY, IDENTITY, 1);
-        Wal wal = Wal.open(disk, Path.of("/member/wal"), new WalConfig(1 << 16, 1 << 12, 1 << 15),
-                IDENTITY, Runnable::run).wal();
-        Instruments instruments = new Instruments(RaftMetrics.NONE, loops.clock());
-        Network network = new LoopbackHub().join(1, Runnable::run);
-        SplittableRandom random = new SplittableRandom(1);
-        MemberFile member = new MemberFile(SlotFile.open(disk, Path.of("/member/wal/member"),
-                MemberRecord.VERSION, MemberRecord.SLOT_BYTES), IDENTITY, 1, loop, loop,
-                failure -> {});
-        partial = new PartialSnapshot(
-                new HostParts(7, 1, loop, new ApplyPool(loops, 1, 1, () -> 1, thrown -> {}), disk,
-                        new WalWriter(wal, loop, instruments, Long.MAX_VALUE),
-                        new Turns(loop, loop, peer -> false), store,
-                        new SnapshotSlots(loop, loops.clock()), network,
-                        new HostPeers(network, 1, disk, Path.of("/member/peers")), loops,
-                        new FileWork(loops.background()), instruments,
-                        random, member,
-                        new SlabPool(0), new LogMemory(Long.MAX_VALUE, () -> 1)));
+        partial = new PartialSnapshot(loop, loops.background());
     }
 
     @Test
     void theSameContentGoesOn() throws IOException {
-        SnapshotReceiver begun = begun();
+        Receiver begun = begun();
         partial.keep(offer(ID, 100, 5), begun);
 
         assertThat(partial.take(offer(ID, 100, 5))).isSameAs(begun);
@@ -101,7 +65,7 @@ class PartialSnapshotTest {
     @Test
     void onlyOneIsKept() throws IOException {
         partial.keep(offer(ID, 100, 5), begun());
-        SnapshotReceiver newer = begun();
+        Receiver newer = begun();
         partial.keep(offer(ID, 100, 6), newer);
 
         assertThat(disk.list(DIRECTORY)).hasSize(1);
@@ -122,15 +86,15 @@ class PartialSnapshotTest {
     @Test
     void resumedSnapshotDoesNotExpire() throws IOException {
         partial.keep(offer(ID, 100, 5), begun());
-        SnapshotReceiver going = partial.take(offer(ID, 100, 5));
+        Receiver going = partial.take(offer(ID, 100, 5));
         loops.runFor(PartialSnapshot.KEEP.multipliedBy(2));
 
         assertThat(going).isNotNull();
         assertThat(disk.list(DIRECTORY)).hasSize(1);
     }
 
-    private SnapshotReceiver begun() throws IOException {
-        SnapshotReceiver receiver = store.receive(1, ID);
+    private Receiver begun() throws IOException {
+        Receiver receiver = new StreamReceiver(store, store.receive(1, ID));
         receiver.write(ByteBuffer.allocate(10));
         return receiver;
     }

@@ -29,6 +29,14 @@ public interface Disk {
     List<String> list(Path directory) throws IOException;
 
     /**
+     * The names of the directories in {@code directory}, sorted, without symbolic links; empty if it does not exist. The default finds
+     * none. If you implement {@link #link}, implement this method too: the host needs it to clean up after a crash.
+     */
+    default List<String> listDirectories(Path directory) throws IOException {
+        return List.of();
+    }
+
+    /**
      * Whether there is a file at {@code path}.
      *
      * @throws IOException if the file system cannot tell
@@ -52,7 +60,17 @@ public interface Disk {
     /** Renames a file in one atomic step. An existing file with the new name is replaced. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Deletes a file. Does nothing if it does not exist. */
+    /**
+     * Gives the file {@code existing} the second name {@code link}, which may be in another directory. Only snapshots that are sets of
+     * files need this method.
+     *
+     * @throws IOException if the file system has no hard links, and by default
+     */
+    default void link(Path existing, Path link) throws IOException {
+        throw new IOException(getClass().getName() + " does not implement link");
+    }
+
+    /** Deletes a file or an empty directory. Does nothing if it does not exist. */
     void delete(Path path) throws IOException;
 
     /** Makes the current names in {@code directory} durable. */

@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -95,11 +96,19 @@ public final class FileDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
+        // A path that cannot be examined may be a file, so it stays in the list. Opening it
+        // reports the problem.
+        return names(directory, path -> !Files.isDirectory(path));
+    }
+
+    @Override
+    public List<String> listDirectories(Path directory) throws IOException {
+        return names(directory, path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS));
+    }
+
+    private static List<String> names(Path directory, Predicate<Path> isWanted) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
-            // A path that cannot be examined may be a file, so it stays in the list. Opening it
-            // reports the problem.
-            return paths.filter(path -> !Files.isDirectory(path)).map(FileDisk::name).sorted()
-                    .toList();
+            return paths.filter(isWanted).map(FileDisk::name).sorted().toList();
         } catch (NoSuchFileException none) {
             return List.of();
         } catch (UncheckedIOException failed) {
@@ -150,6 +159,15 @@ public final class FileDisk implements Disk {
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw NoRoom.typed("renaming " + from + " to " + to, e);
+        }
+    }
+
+    @Override
+    public void link(Path existing, Path link) throws IOException {
+        try {
+            Files.createLink(link, existing);
+        } catch (IOException e) {
+            throw NoRoom.typed("linking " + link + " to " + existing, e);
         }
     }
 

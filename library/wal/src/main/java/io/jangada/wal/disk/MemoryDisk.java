@@ -212,6 +212,12 @@ public final class MemoryDisk implements Disk {
         return calls.call(DiskCall.LIST, directory, () -> names.list(directory));
     }
 
+    /** On this disk, a directory exists while there is a file below it. */
+    @Override
+    public List<String> listDirectories(Path directory) throws IOException {
+        return calls.call(DiskCall.LIST, directory, () -> names.listDirectories(directory));
+    }
+
     @Override
     public boolean exists(Path path) throws IOException {
         return calls.call(DiskCall.EXISTS, path, () -> names.exists(path));
@@ -239,6 +245,15 @@ public final class MemoryDisk implements Disk {
         }
         calls.change(DiskCall.RENAME, from, () -> {
             names.rename(from, to);
+            machine.countOperation();
+        });
+    }
+
+    /** Fails like {@link DiskCall#CREATE}. The capacity, and copies of the disk, treat each link as a file of its own. */
+    @Override
+    public void link(Path existing, Path link) throws IOException {
+        calls.change(DiskCall.CREATE, link, () -> {
+            names.link(names.node(existing), link);
             machine.countOperation();
         });
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,13 @@ final class MemoryNames {
         return List.copyOf(found);
     }
 
+    List<String> listDirectories(Path directory) {
+        int depth = directory.getNameCount();
+        return names.keySet().stream()
+                .filter(path -> path.getNameCount() > depth + 1 && path.startsWith(directory))
+                .map(path -> path.getName(depth).toString()).distinct().sorted().toList();
+    }
+
     long usedBytes() {
         long used = 0;
         for (MemoryNode node : names.values()) {
@@ -59,12 +67,16 @@ final class MemoryNames {
     }
 
     MemoryNode create(Path path) throws FileAlreadyExistsException {
+        MemoryNode node = new MemoryNode();
+        link(node, path);
+        return node;
+    }
+
+    void link(MemoryNode node, Path path) throws FileAlreadyExistsException {
         if (names.containsKey(path)) {
             throw new FileAlreadyExistsException(path.toString());
         }
-        MemoryNode node = new MemoryNode();
         change(new NameChange(parent(path), List.of(new Binding(path, node))));
-        return node;
     }
 
     void rename(Path from, Path to) throws NoSuchFileException {
@@ -122,13 +134,8 @@ final class MemoryNames {
     }
 
     private List<MemoryNode> nodes() {
-        List<MemoryNode> nodes = new ArrayList<>(names.values());
-        for (MemoryNode node : durableNames.values()) {
-            if (!nodes.contains(node)) {
-                nodes.add(node);
-            }
-        }
-        return nodes;
+        return Stream.concat(names.values().stream(), durableNames.values().stream()).distinct()
+                .toList();
     }
 
     /** A copy of the visible files, in which everything is durable. */

@@ -1,0 +1,69 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+/**
+ * A state machine with its own storage that a {@link SessionStateMachine} can wrap. It applies a batch in two steps: it stages each command,
+ * and then commits all of them together with the changes of the session table. So after a crash, the storage has both a command's effects
+ * and the record of its call, or neither (Raft thesis 6.3).
+ *
+ * <p>The session table is a set of rows, whose keys and values the state machine need not understand. Keep them apart from your own keys,
+ * and from the rows of other groups. They are part of the state: snapshots must include them, and a restore must replace them.
+ *
+ * <p>Threads: see {@link StateMachine}.
+ *
+ * @param <R> the result of a command
+ */
+public interface StagedStateMachine<R> extends StateMachine<R> {
+
+    /**
+     * Applies {@code command} to the pending write, and changes nothing in the storage. It must see the effects of the commands that were
+     * staged before it. If the batch fails, no commit follows, and the group stops; {@link #recover} must then drop the pending write.
+     */
+    R stage(Command command) throws IOException;
+
+    /**
+     * Stores the staged effects, the changed rows and the position in one atomic write, which need not be durable yet. There may be no
+     * staged command, for example if the batch only opens a session.
+     *
+     * @param last the new last applied entry; the membership stays
+     * @param putRows the rows to add or replace; a key has at most 64 bytes, and a value may be empty
+     * @param deletedRows the keys of the rows to delete; none is in {@code putRows}, and some may not exist
+     */
+    void commit(EntryId last, Map<Bytes, Bytes> putRows, Set<Bytes> deletedRows) throws IOException;
+
+    /**
+     * Gives the key and the value of each stored row to {@code rows}, in any order. The receiver keeps the bytes. Called before the first
+     * batch after a start or a restore.
+     */
+    void readSessionRows(BiConsumer<Bytes, Bytes> rows) throws IOException;
+
+    /** Always true. */
+    @Override
+    default boolean isPersistent() {
+        return true;
+    }
+
+    /** Stages and commits {@code batch}, for a group without sessions. */
+    @Override
+    default List<R> apply(List<Command> batch) {
+        List<R> results = new ArrayList<>(batch.size());
+        try {
+            for (Command command : batch) {
+                results.add(stage(command));
+            }
+            commit(batch.getLast().id(), Map.of(), Set.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return results;
+    }
+}

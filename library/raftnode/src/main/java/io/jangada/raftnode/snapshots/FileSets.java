@@ -1,0 +1,212 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.host.HostParts;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFile;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
+
+/**
+ * The directory for those snapshots of a group that are sets of files: {@code <group>.files}, beside the store's files. Each set has a
+ * directory there, whose name is used only once. A received set that is complete also has a {@link Manifest} beside its directory.
+ *
+ * <p>A set serves only a transfer, since the state machine has its own storage. So a start deletes all sets, after it has finished a
+ * restore that a crash interrupted. Thread-safe: immutable but for a counter. All methods may block, except {@link #deleteLater}.
+ */
+final class FileSets {
+    private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
+    private static final String MANIFEST_SUFFIX = ".manifest";
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    final Disk disk;
+    final long clusterId;
+    final long group;
+    private final Path root;
+    private final Executor fileWork;
+    /** Begins at random, because threads of the group's last run may still use their directories. */
+    private final AtomicLong numbers;
+
+    FileSets(Disk disk, Path snapshotDirectory, long clusterId, long group, Executor fileWork,
+            long firstNumber) {
+        this.disk = disk;
+        this.clusterId = clusterId;
+        this.group = group;
+        this.fileWork = fileWork;
+        root = root(snapshotDirectory, group);
+        numbers = new AtomicLong(firstNumber);
+    }
+
+    /** For the thread that starts the group. */
+    static FileSets of(HostParts host, long group) {
+        return new FileSets(host.disk(), host.snapshots().directory(), host.clusterId(), group,
+                host.fileWork(), host.random().nextLong());
+    }
+
+    private static Path root(Path snapshotDirectory, long group) {
+        return snapshotDirectory.resolve(HexFormat.of().toHexDigits(group) + ".files");
+    }
+
+    /** Deletes all sets of a group that does not run. No crash brings a complete one back. */
+    static void deleteAll(HostParts host, long group) throws IOException {
+        deleteAll(host.disk(), root(host.snapshots().directory(), group));
+    }
+
+    private static void deleteAll(Disk disk, Path root) throws IOException {
+        List<String> manifests = disk.list(root);
+        for (String name : manifests) {
+            disk.delete(root.resolve(name));
+        }
+        if (!manifests.isEmpty()) {
+            disk.syncDirectory(root);
+        }
+        try {
+            deleteTree(disk, root);
+        } catch (IOException e) { // A thread of the group's last run may still write there.
+            LOGGER.log(Level.WARNING, "cannot delete the files of old snapshots: {0}",
+                    e.toString());
+        }
+    }
+
+    private static void deleteTree(Disk disk, Path directory) throws IOException {
+        for (String name : disk.listDirectories(directory)) {
+            deleteTree(disk, directory.resolve(name));
+        }
+        for (String name : disk.list(directory)) {
+            disk.delete(directory.resolve(name));
+        }
+        disk.delete(directory);
+    }
+
+    /**
+     * If the state machine is behind the log's beginning, restores the set that the log begins with. Then deletes all sets. Returns the
+     * state machine's position.
+     *
+     * @param mark the entry after which the log begins
+     */
+    AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
+            throws IOException {
+        Optional<ReceivedFiles> needed = held.index() < mark.index()
+                ? find(mark)
+                : Optional.empty();
+        if (needed.isPresent()) {
+            needed.get().restoreInto(machine);
+        } else if (held.index() > 0 && !disk.list(root).isEmpty()) {
+            // The process may have ended in a restore, with a new state that is not durable yet.
+            try (StateSnapshot state = machine.snapshot()) {
+                state.persist();
+            }
+        }
+        deleteAll(disk, root);
+        return needed.map(ReceivedFiles::at).orElse(held);
+    }
+
+    private Optional<ReceivedFiles> find(EntryId id) throws IOException {
+        for (String name : disk.list(root)) {
+            Path directory = root.resolve(name.replace(MANIFEST_SUFFIX, ""));
+            try {
+                Manifest manifest = readManifest(directory);
+                if (isOwn(manifest) && manifest.at().last().equals(id)) {
+                    for (Manifest.Item file : manifest.files()) {
+                        file.verify(checksum(directory.resolve(file.name()), ignored -> {}));
+                    }
+                    return Optional.of(new ReceivedFiles(this, directory, manifest));
+                }
+            } catch (InvalidFilesException | NoSuchFileException e) {
+                LOGGER.log(Level.WARNING, "snapshot not used directory={0} reason={1}", directory,
+                        e.toString());
+            }
+        }
+        return Optional.empty();
+    }
+
+    boolean isOwn(Manifest manifest) {
+        return manifest.clusterId() == clusterId && manifest.group() == group;
+    }
+
+    /** Returns an unused path, whose parent exists. */
+    Path newPath() throws IOException {
+        disk.createDirectories(root);
+        Path path;
+        do {
+            path = root.resolve(HexFormat.of().toHexDigits(numbers.incrementAndGet()));
+        } while (disk.exists(path) || !disk.list(path).isEmpty());
+        return path;
+    }
+
+    /** A set that only serves another member must leave room for this member's log. */
+    void checkRoomForLog() throws IOException {
+        long freeBytes = disk.freeBytes(root);
+        if (freeBytes < SnapshotStore.LOG_RESERVE_BYTES) {
+            throw new DiskFullException("no room for a snapshot: " + freeBytes
+                    + " bytes are free, and the log needs " + SnapshotStore.LOG_RESERVE_BYTES);
+        }
+    }
+
+    /** Reads a whole file, and reports the size of each piece to {@code read}. */
+    CRC32C checksum(Path path, LongConsumer read) throws IOException {
+        CRC32C crc = new CRC32C();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        try (DiskFile file = disk.open(path)) {
+            for (long at = 0; file.read(buffer.clear(), at) > 0; at += buffer.limit()) {
+                crc.update(buffer.flip());
+                read.accept(buffer.limit());
+            }
+        }
+        return crc;
+    }
+
+    /** Marks a set as complete, durably. The content of its files must be durable. */
+    ReceivedFiles commit(Path directory, Manifest manifest) throws IOException {
+        disk.syncDirectory(directory);
+        try (DiskFile file = disk.create(manifestOf(directory))) {
+            file.write(manifest.encode().asByteBuffer(), 0);
+            file.force();
+        }
+        disk.syncDirectory(root);
+        return new ReceivedFiles(this, directory, manifest);
+    }
+
+    private Manifest readManifest(Path directory) throws IOException {
+        try (DiskFile file = disk.open(manifestOf(directory))) {
+            byte[] encoded = new byte[Manifest.checkSize(file.bytes())];
+            file.read(ByteBuffer.wrap(encoded), 0);
+            return Manifest.decode(encoded);
+        }
+    }
+
+    private static Path manifestOf(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + MANIFEST_SUFFIX);
+    }
+
+    /** Deletes a set. A failure is only logged, since the next start tries again. */
+    void delete(Path directory) {
+        try {
+            disk.delete(manifestOf(directory));
+            deleteTree(disk, directory);
+        } catch (IOException e) {
+            LOGGER.log(Level.WARNING, "cannot delete the files of a snapshot: {0}", e.toString());
+        }
+    }
+
+    void deleteLater(Path directory) {
+        fileWork.execute(() -> delete(directory));
+    }
+}

@@ -1,0 +1,184 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.network.SnapshotOffer;
+import io.jangada.network.SnapshotSink;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.SnapshotProgress.Step;
+import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the snapshots of a group, and keeps them until the core has accepted or refused them. Belongs to the node loop, except
+ * {@link #receive} and its sinks.
+ */
+final class IncomingSnapshots {
+    private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
+    private static final int RECEIVED_MAX = 8;
+
+    private final long group;
+    private final Supplier<Snapshots.Group> owner;
+    private final SnapshotStore store;
+    /** Null if the state machine takes only streams. */
+    private final @Nullable FileSets sets;
+    private final Meters meters;
+    private final PartialSnapshot partial;
+    private final TreeMap<EntryId, ReceivedSnapshot> received = new TreeMap<>();
+    /** Written by the node loop, read by the sinks. */
+    private volatile boolean isStopped;
+
+    IncomingSnapshots(long group, Supplier<Snapshots.Group> owner, HostParts host,
+            @Nullable FileSets sets, Meters meters) {
+        this.group = group;
+        this.owner = owner;
+        this.sets = sets;
+        this.meters = meters;
+        store = host.snapshots();
+        partial = new PartialSnapshot(host.nodeLoop(), host.fileWork());
+    }
+
+    /**
+     * See {@link Snapshots#receive}.
+     *
+     * @param copiesStream whether the state machine would copy a stream to the disk, beside its present state
+     */
+    SnapshotSink receive(SnapshotOffer offer, boolean copiesStream) throws IOException {
+        Receiver begun = partial.take(offer);
+        Receiver receiver = begun != null ? begun : begin(offer);
+        long stateBytes = copiesStream && receiver instanceof StreamReceiver
+                ? offer.totalBytes()
+                : 0;
+        if (offer.totalBytes() - receiver.bytes() > store.freeBytes() - stateBytes) {
+            receiver.abort();
+            throw new DiskFullException(
+                    "no room for a snapshot of " + offer.totalBytes() + " bytes");
+        }
+        return new Sink(offer, receiver);
+    }
+
+    private Receiver begin(SnapshotOffer offer) throws IOException {
+        var snapshot = offer.header().snapshot();
+        if (sets != null && MemberAddresses.attachment(snapshot.data()).equals(Manifest.OFFERED)) {
+            return new FilesReceiver(sets, new AppliedState(snapshot.id(), snapshot.confState()),
+                    offer.totalBytes());
+        }
+        return new StreamReceiver(store, store.receive(group, snapshot.id()));
+    }
+
+    private void received(Message.InstallSnapshot header, ReceivedSnapshot snapshot) {
+        releaseRefused();
+        ReceivedSnapshot same = received.put(snapshot.at().last(), snapshot);
+        if (same != null) {
+            same.release();
+        }
+        if (received.size() > RECEIVED_MAX) {
+            received.pollFirstEntry().getValue().release();
+        }
+        owner.get().received(header);
+    }
+
+    /** Releases the snapshots that the core has not accepted, and never will. */
+    void releaseRefused() {
+        while (!received.isEmpty() && received.firstKey().index() <= owner.get().applied()) {
+            received.pollFirstEntry().getValue().release();
+        }
+    }
+
+    /** Hands out the snapshot {@code id}, and releases the older ones; null if there is none. */
+    @Nullable
+    ReceivedSnapshot take(EntryId id) {
+        Map<EntryId, ReceivedSnapshot> older = received.headMap(id);
+        older.values().forEach(ReceivedSnapshot::release);
+        older.clear();
+        return received.remove(id);
+    }
+
+    /** Ends all transfers. Complete snapshots stay on the disk, because the log may already begin after one of them. */
+    void stop() {
+        isStopped = true;
+        partial.drop();
+        received.values().stream().filter(StreamSnapshot.class::isInstance)
+                .forEach(ReceivedSnapshot::release);
+        received.clear();
+    }
+
+    private final class Sink implements SnapshotSink {
+        private final SnapshotOffer offer;
+        private final Receiver receiver;
+        private final Meters.Meter meter;
+        private boolean committing;
+
+        Sink(SnapshotOffer offer, Receiver receiver) {
+            this.offer = offer;
+            this.receiver = receiver;
+            meter = meters.begin(Step.RECEIVING, offer.header().snapshot().index(),
+                    offer.header().from(), offer.totalBytes());
+            meter.doneTo(receiver.bytes());
+        }
+
+        @Override
+        public long position() {
+            return receiver.bytes();
+        }
+
+        @Override
+        public void write(long position, Bytes part) throws IOException {
+            checkRunning();
+            if (position != receiver.bytes()) {
+                throw new IOException(
+                        "a part at " + position + " came after " + receiver.bytes() + " bytes");
+            }
+            receiver.write(part.asByteBuffer());
+            meter.doneTo(receiver.bytes());
+        }
+
+        @Override
+        public boolean complete() throws IOException {
+            checkRunning();
+            committing = true;
+            ReceivedSnapshot snapshot = receiver.commit();
+            Message.InstallSnapshot header = offer.header();
+            if (!snapshot.at().confState().equals(header.snapshot().confState())) {
+                snapshot.release();
+                throw new IOException("the snapshot's members differ from those in its header");
+            }
+            meter.close();
+            owner.get().onNodeLoop(() -> received(header, snapshot));
+            return true;
+        }
+
+        private void checkRunning() throws InterruptedIOException {
+            if (isStopped) {
+                throw new InterruptedIOException("the group has stopped");
+            }
+        }
+
+        /** If a complete snapshot is invalid, its content is of no use for another transfer. */
+        @Override
+        public void abort() {
+            meter.close();
+            if (!committing && !isStopped) {
+                partial.keep(offer, receiver);
+                return;
+            }
+            try {
+                receiver.abort();
+            } catch (IOException e) {
+                LOGGER.log(Level.WARNING, "cannot delete the received part of a snapshot", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,221 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.network.SnapshotSource;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.SnapshotProgress.Step;
+import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.membership.MemberAddresses;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a group's newest snapshot to members that lag, and reports the results to the core. A set of files keeps the state machine's old
+ * files on the disk, so it goes as soon as no member waits for it. Belongs to the node loop.
+ */
+final class OutgoingSnapshots {
+    private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
+    private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The last offer to a member; {@code number} counts the group's offers. */
+    private record Offer(long index, long number) {}
+
+    private final long group;
+    private final Supplier<Snapshots.Group> owner;
+    private final HostParts host;
+    private final Meters meters;
+    private final SplittableRandom pauses;
+    private final Map<Long, Offer> offers = new HashMap<>();
+    /** The members that were offered the newest set of files, and do not have it yet. */
+    private final Set<Long> waiting = new HashSet<>();
+    private long offerCount;
+    private @Nullable SendableSnapshot newest;
+    private boolean isStreamWanted;
+
+    OutgoingSnapshots(long group, Supplier<Snapshots.Group> owner, HostParts host, Meters meters) {
+        this.group = group;
+        this.owner = owner;
+        this.host = host;
+        this.meters = meters;
+        pauses = new SplittableRandom(group);
+    }
+
+    @Nullable
+    SendableSnapshot newest() {
+        return newest;
+    }
+
+    /** Whether the next snapshot must be a stream, because a member has refused files. */
+    boolean isStreamWanted() {
+        return isStreamWanted;
+    }
+
+    /** Offers {@code next} from now on; null if the next request must make a new snapshot. */
+    void replace(@Nullable SendableSnapshot next) {
+        if (newest instanceof OutgoingFiles files) {
+            files.release();
+        }
+        newest = next;
+        waiting.clear();
+        if (next instanceof OutgoingFiles files) {
+            forgetWhenUnused(files);
+        } else if (next != null) {
+            isStreamWanted = false;
+        }
+    }
+
+    /* A receiver keeps its part for the same time. */
+    private void forgetWhenUnused(OutgoingFiles files) {
+        long countBefore = offerCount;
+        host.nodeLoop().schedule(() -> {
+            if (files.equals(newest) && (offerCount != countBefore || files.isBeingSent())) {
+                forgetWhenUnused(files);
+            } else {
+                forget(files);
+            }
+        }, PartialSnapshot.KEEP.toNanos());
+    }
+
+    private void forget(SendableSnapshot snapshot) {
+        if (snapshot.equals(newest)) {
+            replace(null);
+        }
+    }
+
+    /** Forgets a snapshot before {@code indexMin}, and the offers to former members. */
+    void retain(long indexMin, Set<Long> members) {
+        if (newest != null && newest.at().index() < indexMin) {
+            replace(null);
+        }
+        offers.keySet().retainAll(members);
+    }
+
+    /** Sends the snapshot of {@code message}, and reports to the core whether it has arrived. */
+    void send(Message.InstallSnapshot message) {
+        long peer = message.to();
+        Offer offer = new Offer(message.snapshot().index(), ++offerCount);
+        Offer before = offers.put(peer, offer);
+        // The member's disk may be full.
+        boolean isAgain = before != null && before.index() == offer.index();
+        long pauseNanos = isAgain ? pauses.nextLong(PAUSE_MAX_NANOS) : 0;
+        SendableSnapshot snapshot = newest;
+        if (snapshot == null || !isDescribedBy(snapshot, message)) {
+            owner.get().reportSnapshot(peer, false);
+            return;
+        }
+        if (snapshot instanceof OutgoingFiles) {
+            waiting.add(peer);
+        }
+        Level level = isAgain
+                ? Level.DEBUG
+                : host.instruments().levels().of(Level.INFO, "sending snapshot", group);
+        host.loops().background().execute(() -> transfer(level, snapshot, message, delivered -> {
+            if (delivered && snapshot instanceof OutgoingFiles) {
+                owner.get().onNodeLoop(() -> delivered(peer, snapshot));
+            }
+            report(peer, delivered, offer, pauseNanos);
+        }));
+    }
+
+    private static boolean isDescribedBy(SendableSnapshot snapshot,
+            Message.InstallSnapshot message) {
+        boolean offersFiles = MemberAddresses.attachment(message.snapshot().data())
+                .equals(Manifest.OFFERED);
+        return snapshot.at().last().equals(message.snapshot().id())
+                && offersFiles == (snapshot instanceof OutgoingFiles);
+    }
+
+    /** Runs in the background. */
+    private void transfer(Level level, SendableSnapshot snapshot, Message.InstallSnapshot message,
+            Consumer<Boolean> delivered) {
+        try {
+            Source source = new Source(snapshot, message.to());
+            LOGGER.log(level, "sending snapshot group={0} to={1} index={2} bytes={3}",
+                    group, Long.toHexString(message.to()), snapshot.at().index(), snapshot.bytes());
+            host.network().sendSnapshot(group, message, source, delivered);
+        } catch (IOException e) {
+            LOGGER.log(host.instruments().levels().of(Level.WARNING, "snapshot not sent", group),
+                    "snapshot not sent", e);
+            owner.get().onNodeLoop(() -> forget(snapshot));
+            delivered.accept(false);
+        }
+    }
+
+    private void delivered(long peer, SendableSnapshot files) {
+        if (files.equals(newest) && waiting.remove(peer) && waiting.isEmpty()) {
+            replace(null);
+        }
+    }
+
+    /*
+     * A member that refuses a snapshot twice may have no room for it, or may be receiving another
+     * one. This waits before it tells the core, which otherwise would offer the snapshot at each
+     * heartbeat. Any thread.
+     */
+    private void report(long peer, boolean delivered, Offer offer, long pauseNanos) {
+        if (delivered || pauseNanos == 0) {
+            owner.get().reportSnapshot(peer, delivered);
+        } else {
+            host.nodeLoop().schedule(() -> {
+                if (offer.equals(offers.get(peer))) {
+                    owner.get().reportSnapshot(peer, false);
+                }
+            }, pauseNanos);
+        }
+    }
+
+    /** Counts the bytes of a transfer. If a read fails, the snapshot is not offered again. */
+    private final class Source implements SnapshotSource {
+        private final SendableSnapshot snapshot;
+        private final SnapshotSource content;
+        private final Meters.Meter meter;
+
+        Source(SendableSnapshot snapshot, long peer) throws IOException {
+            this.snapshot = snapshot;
+            content = snapshot.open();
+            meter = meters.begin(Step.SENDING, snapshot.at().index(), peer, content.totalBytes());
+        }
+
+        @Override
+        public long totalBytes() {
+            return content.totalBytes();
+        }
+
+        @Override
+        public long contentId() {
+            return content.contentId();
+        }
+
+        @Override
+        public void read(long position, ByteBuffer target) throws IOException {
+            int before = target.position();
+            try {
+                content.read(position, target);
+            } catch (IOException e) {
+                owner.get().onNodeLoop(() -> {
+                    isStreamWanted |= e instanceof StreamWantedException;
+                    forget(snapshot);
+                });
+                throw e;
+            }
+            meter.doneTo(position + target.position() - before);
+        }
+
+        @Override
+        public void close() {
+            meter.close();
+            content.close();
+        }
+    }
+}
