@@ -35,6 +35,7 @@
     <module>library/wal</module>
     <module>library/raftnode</module>
     <module>library/testkit-raft</module>
+    <module>library/client</module>
     <module>etcd/mvcc</module>
     <module>etcd/etcd-api</module>
     <module>etcd/bbolt</module>
@@ -165,6 +166,11 @@
       <dependency>
         <groupId>io.jangada</groupId>
         <artifactId>jangada-raftnode</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

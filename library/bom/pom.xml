@@ -36,6 +36,11 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
+        <artifactId>jangada-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
         <artifactId>jangada-testkit-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

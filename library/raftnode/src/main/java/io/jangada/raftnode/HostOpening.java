@@ -36,6 +36,10 @@ final class HostOpening {
         this.builder = builder;
     }
 
+    long clusterId() {
+        return builder.clusterId();
+    }
+
     long memberId() {
         return builder.memberId();
     }

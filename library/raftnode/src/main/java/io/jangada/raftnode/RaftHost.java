@@ -110,6 +110,11 @@ public final class RaftHost implements AutoCloseable {
         opening.host().get().lifeCycle().discard(group);
     }
 
+    /** The ID of this member's cluster. */
+    public long clusterId() {
+        return opening.clusterId();
+    }
+
     /** This member's id. */
     public long memberId() {
         return opening.memberId();

@@ -33,6 +33,7 @@ import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.internal.RemoteSessions;
 import io.jangada.raftnode.leadership.ApplyLag;
 import io.jangada.raftnode.leadership.FirstElection;
 import io.jangada.raftnode.leadership.HandOver;
@@ -333,6 +334,10 @@ final class RunningNode<R> {
     }
 
     void addObserver(RaftObserver observer) {
+        if (observer instanceof RemoteSessions.Receiver receiver) {
+            receiver.receive(new RemoteSessions(parts, sessionClock));
+            return;
+        }
         if (observer instanceof GroupReader reader) {
             reader.reads(votingGroup, this::inside);
         }

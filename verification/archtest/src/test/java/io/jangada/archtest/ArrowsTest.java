@@ -47,6 +47,7 @@ class ArrowsTest {
         "io.jangada.wal,          'io.jangada.raft.model'",
         "io.jangada.network,      'io.jangada.raft.model'",
         "io.jangada.raftnode,     'io.jangada.raft io.jangada.wal io.jangada.network'",
+        "io.jangada.client,       'io.jangada.raft io.jangada.raftnode io.jangada.network'",
         "io.jangada.checker,      ''",
         "io.jangada.mvcc,         ''",
         "io.jangada.bbolt,        ''",

@@ -16,7 +16,8 @@ import java.util.Set;
 final class ModulePath {
     /** Our modules that have a module descriptor. */
     static final Set<String> MODULES = Set.of("io.jangada.raft", "io.jangada.wal",
-            "io.jangada.network", "io.jangada.raftnode", "io.jangada.mvcc", "io.jangada.checker");
+            "io.jangada.network", "io.jangada.raftnode", "io.jangada.client", "io.jangada.mvcc",
+            "io.jangada.checker");
 
     /** Reading all jars takes seconds, and the finder remembers them. */
     private static final ModuleFinder FINDER = finder();

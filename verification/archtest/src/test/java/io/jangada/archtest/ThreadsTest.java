@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** The tables of threads in ARCHITECTURE.md: who makes them, and on which of them a call may block in the system. */
 class ThreadsTest {
     private static final String[] OF_A_MEMBER = {"io.jangada.server..", "io.jangada.raftnode..",
-        "io.jangada.network..", "io.jangada.mvcc.."};
+        "io.jangada.network..", "io.jangada.mvcc..", "io.jangada.client.."};
     private static final Pattern NAME = Pattern.compile("`([A-Z]\\w+)`");
 
     /** Calls by owner, name and types of arguments; a constructor is called {@code <init>}. */

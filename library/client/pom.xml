@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>jangada-client</artifactId>
+  <name>Jangada client</name>
+  <description>A client for groups in other processes, and the service by which a host serves it</description>
+  <dependencies>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-raftnode</artifactId>
+    </dependency>
+  </dependencies>
+  <profiles>
+    <!-- A build without tests has no test-jar. -->
+    <profile>
+      <id>peer-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-network</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

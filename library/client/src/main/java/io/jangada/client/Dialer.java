@@ -1,0 +1,89 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import io.jangada.client.internal.Frames;
+import io.jangada.client.internal.IoThreads;
+import io.jangada.network.HostPort;
+import io.jangada.network.tls.TlsClient;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the connections and the timers of a client. Immutable. */
+record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls,
+        long attemptTimeoutNanos) {
+
+    /** The longest result, and room for the addresses beside it. */
+    private static final int FRAME_BYTES_MAX = Frames.MESSAGE_BYTES_MAX + (1 << 20);
+    private static final int CONNECT_MILLIS = 10_000;
+
+    /** Runs {@code task} on the client's loop after a delay. */
+    Future<?> schedule(Runnable task, long delayNanos) {
+        return threads.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Connects in the background. If the name has several addresses, each further failure leads to the next one. */
+    void dial(HostPort address, int failureCount, Connection connection) {
+        threads.blocking().execute(() -> {
+            try {
+                InetAddress[] all = InetAddress.getAllByName(address.host());
+                InetAddress chosen = all[failureCount % all.length];
+                SslContext context = tls == null ? null : context(tls);
+                threads.maybeExecute(() -> bootstrap(address, context, connection)
+                        .connect(chosen, address.port()).addListener(done -> {
+                            if (!done.isSuccess()) {
+                                connection.fail(done.cause());
+                            }
+                        }));
+            } catch (IOException | RuntimeException e) {
+                // The TLS library throws many kinds of exceptions for an unsuitable key.
+                threads.maybeExecute(() -> connection.fail(e));
+            }
+        });
+    }
+
+    /** Reads the files of {@code tls}. Blocks. */
+    static SslContext context(TlsClient tls) throws IOException {
+        SslContextBuilder builder = tls.context();
+        if (tls.trust() == TlsClient.Trust.AUTHORITIES) {
+            builder.endpointIdentificationAlgorithm("HTTPS"); // Netty 4.1 checks no name by default.
+        }
+        return builder.build();
+    }
+
+    private Bootstrap bootstrap(HostPort address, @Nullable SslContext context,
+            Connection connection) {
+        return new Bootstrap().group(threads.loop()).channel(NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        ChannelPipeline pipeline = channel.pipeline();
+                        pipeline.addLast(new IdleStateHandler(
+                                attemptTimeoutNanos / Connection.SILENT_CHECKS_MAX, 0, 0,
+                                TimeUnit.NANOSECONDS));
+                        if (context != null) {
+                            SslHandler handler = context.newHandler(channel.alloc(), address.host(),
+                                    address.port());
+                            handler.setHandshakeTimeoutMillis(0); // The connection notices silence.
+                            pipeline.addLast(handler);
+                        }
+                        Frames.addTo(pipeline, FRAME_BYTES_MAX);
+                        pipeline.addLast(connection);
+                    }
+                });
+    }
+}

@@ -1,0 +1,162 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import io.jangada.client.internal.Operation;
+import io.jangada.client.internal.Outcome;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one operation to host after host until it has a result. After each {@link Search} without one, it pauses. If a host is slow, the
+ * exchange goes on to the next, but still takes the late answer. Belongs to the client's loop.
+ */
+final class Exchange implements Pending {
+    /** Receives the end of an exchange, by one of these methods. */
+    interface Listener {
+        void ended(CallResult result);
+
+        /** An {@link Operation.Open} has succeeded. */
+        default void opened(long id) {}
+
+        /** The group lacks the session of an {@link Operation.Call}. The result is a refusal unless another attempt leaves doubt. */
+        default void expired(CallResult result) {
+            ended(result);
+        }
+    }
+
+    private final Dialer dialer;
+    private final Route route;
+    private final Operation operation;
+    private final Listener listener;
+    private final Search search;
+    private final List<Attempt> unanswered = new ArrayList<>(1);
+    private @Nullable Attempt latest;
+    private @Nullable Future<?> timer;
+    private long patienceNanos;
+    /** Whether an attempt that has ended may have reached the log. */
+    private boolean isInDoubt;
+
+    Exchange(Dialer dialer, Route route, Operation operation, Listener listener) {
+        this.dialer = dialer;
+        this.route = route;
+        this.operation = operation;
+        this.listener = listener;
+        search = new Search(route, !(operation instanceof Operation.Read read
+                && read.how() instanceof Consistency.Stale));
+        patienceNanos = dialer.attemptTimeoutNanos();
+    }
+
+    @Override
+    public void start() {
+        tryNext();
+    }
+
+    private void tryNext() {
+        latest = null;
+        Optional<Host> next = search.next(unanswered.stream().map(Attempt::host).toList());
+        if (next.isPresent()) {
+            Attempt attempt = new Attempt(next.get(), route, operation, this);
+            latest = attempt;
+            unanswered.add(attempt);
+            after(patienceNanos, () -> passOver(attempt));
+            attempt.host().send(attempt);
+        } else if (search.isRejectedByAll()) {
+            giveUp(new CallResult.Refused(Refusal.REJECTED, search.obstacle().explanation()));
+        } else {
+            after(search.endRound(), this::tryNext);
+        }
+    }
+
+    private void passOver(Attempt slow) {
+        patienceNanos *= 2;
+        route.avoid(slow.host());
+        tryNext();
+    }
+
+    /** Takes the outcome of an attempt that was not withdrawn. */
+    void answered(Attempt attempt, Outcome outcome) {
+        unanswered.remove(attempt);
+        switch (outcome) {
+            case Outcome.Opened(long id) -> {
+                stop();
+                listener.opened(id);
+            }
+            case Outcome.Done(long index, Bytes value) -> {
+                stop();
+                listener.ended(new CallResult.Applied(value, index));
+            }
+            case Outcome.Failed failed -> failed(attempt, failed);
+        }
+    }
+
+    private void failed(Attempt attempt, Outcome.Failed failed) {
+        isInDoubt |= failed.failure().leavesDoubt();
+        String why = attempt.host() + ": " + failed.explanation();
+        switch (failed.failure()) {
+            case EXPIRED ->
+                listener.expired(conclude(new CallResult.Refused(Refusal.UNAVAILABLE, why)));
+            case INVALID, RESULT_LOST ->
+                listener.ended(conclude(new CallResult.Refused(Refusal.INVALID, why)));
+            case NOT_HERE, REFUSED, UNKNOWN, UNREACHABLE, REJECTED -> {
+                search.failed(failed.failure(), why);
+                route.avoid(attempt.host());
+                if (attempt == latest) {
+                    after(0, this::tryNext);
+                }
+            }
+        }
+    }
+
+    @Override
+    public CallResult.Refused obstacle() {
+        CallResult.Refused found = search.obstacle();
+        return found.explanation().isEmpty() && !unanswered.isEmpty()
+                ? new CallResult.Refused(Refusal.UNAVAILABLE,
+                        unanswered.getFirst().host() + " has not answered")
+                : found;
+    }
+
+    @Override
+    public void giveUp(CallResult.Refused refusal) {
+        abandon();
+        listener.ended(conclude(refusal));
+    }
+
+    /** Ends without a result. The next request begins at another host, even if its timeout is too short for two attempts. */
+    void abandon() {
+        unanswered.forEach(attempt -> route.avoid(attempt.host()));
+        stop();
+    }
+
+    private CallResult conclude(CallResult.Refused refusal) {
+        stop();
+        return isInDoubt && operation instanceof Operation.Call
+                ? new CallResult.Unknown(refusal.explanation())
+                : refusal;
+    }
+
+    private void stop() {
+        cancelTimer();
+        for (Attempt attempt : unanswered) {
+            isInDoubt |= attempt.isSent();
+            attempt.host().withdraw(attempt);
+        }
+        unanswered.clear();
+    }
+
+    private void after(long delayNanos, Runnable task) {
+        cancelTimer();
+        timer = dialer.schedule(task, delayNanos);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

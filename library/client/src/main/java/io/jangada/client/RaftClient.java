@@ -1,0 +1,194 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.client.internal.Arguments;
+import io.jangada.client.internal.ClientMessage;
+import io.jangada.client.internal.IoThreads;
+import io.jangada.client.internal.Operation;
+import io.jangada.client.internal.Placement;
+import io.jangada.network.HostPort;
+import io.jangada.network.tls.TlsClient;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls and reads the groups of a cluster from another process. Each host runs a {@code ClientService}. The client finds each group,
+ * follows its leader and members, and repeats requests until their timeout. It keeps one connection to each host that it uses, and sends
+ * nothing while no request is open.
+ *
+ * <p>Thread-safe; only {@link #close} blocks. The client's one thread completes the futures, never exceptionally, so a dependent stage
+ * that blocks needs its own executor. Cancelling a future does not stop its request.
+ */
+public final class RaftClient implements AutoCloseable {
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    private final IoThreads threads = new IoThreads("raft-client");
+    private final AtomicInteger openCount = new AtomicInteger();
+    private final int openCallsMax;
+    private final Duration timeout;
+    private final Requests requests;
+
+    private RaftClient(Builder from) {
+        openCallsMax = from.openCallsMax;
+        timeout = from.timeout;
+        Dialer dialer = new Dialer(threads, from.clusterId, from.tls,
+                from.attemptTimeout.toNanos());
+        requests = new Requests(dialer, new Hosts(dialer, from.seeds));
+    }
+
+    /**
+     * A client of the cluster {@code clusterId}.
+     *
+     * @param seeds the addresses of some hosts' services; the client learns the others from them
+     * @throws IllegalArgumentException if there is no seed, or more than 1,024, or one is no TCP address
+     */
+    public static Builder builder(long clusterId, List<HostPort> seeds) {
+        return new Builder(clusterId, seeds);
+    }
+
+    /** As {@link #call(long, Bytes, Duration)}, with the client's {@linkplain Builder#timeout timeout}. */
+    public CompletableFuture<CallResult> call(long group, Bytes command) {
+        return call(group, command, timeout);
+    }
+
+    /**
+     * Lets {@code group} apply {@code command} once, however often the client must send it (Raft thesis 6.3). The first call of a group
+     * opens a session. The group may apply calls that overlap in any order.
+     *
+     * @param within the time for all attempts together
+     * @throws IllegalArgumentException if that time is not positive, or above a year
+     */
+    public CompletableFuture<CallResult> call(long group, Bytes command, Duration within) {
+        requireNonNull(command, "command");
+        return submit(group, within, (remote, ended) -> remote.session().call(command, ended),
+                result -> result);
+    }
+
+    /** As {@link #read(long, Consistency, Bytes, Duration)}, with the client's {@linkplain Builder#timeout timeout}. */
+    public CompletableFuture<ReadAnswer> read(long group, Consistency how, Bytes query) {
+        return read(group, how, query, timeout);
+    }
+
+    /**
+     * Runs the query function of {@code group} on a state that is as recent as {@code how} demands. A linearizable read goes to the
+     * leader, a stale one to any member. Reads need no session, and write nothing to the log.
+     *
+     * @param within the time for all attempts together
+     * @throws IllegalArgumentException if that time is not positive, or above a year
+     */
+    public CompletableFuture<ReadAnswer> read(long group, Consistency how, Bytes query,
+            Duration within) {
+        Operation read = new Operation.Read(requireNonNull(how, "how"),
+                requireNonNull(query, "query"));
+        return submit(group, within, (remote, ended) -> remote.read(read, ended),
+                RaftClient::answer);
+    }
+
+    private static ReadAnswer answer(CallResult result) {
+        return switch (result) {
+            case CallResult.Applied(Bytes value, long index) ->
+                new ReadAnswer.Answered(value, index);
+            case CallResult.Refused(Refusal reason, String why) ->
+                new ReadAnswer.Refused(reason, why);
+            case CallResult.Unknown(String why) -> new ReadAnswer.Refused(Refusal.UNAVAILABLE, why);
+        };
+    }
+
+    private <T> CompletableFuture<T> submit(long group, Duration within, Requests.Factory factory,
+            Function<CallResult, T> convert) {
+        long deadlineNanos = System.nanoTime() + checked(within).toNanos();
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Consumer<CallResult> ended = result -> {
+            openCount.decrementAndGet();
+            future.complete(convert.apply(result));
+        };
+        if (openCount.incrementAndGet() > openCallsMax) {
+            ended.accept(new CallResult.Refused(Refusal.OVERLOADED,
+                    "the client has reached its limit of " + openCallsMax + " open calls"));
+        } else if (!threads
+                .maybeExecute(() -> requests.begin(group, deadlineNanos, factory, ended))) {
+            ended.accept(Requests.CLOSED);
+        }
+        return future;
+    }
+
+    private static Duration checked(Duration timeout) {
+        return Arguments.within("timeout", timeout, Duration.ofNanos(1), TIMEOUT_MAX);
+    }
+
+    /**
+     * Ends all open requests as refused or unknown, and closes the connections. Waits at most 5 s. The sessions stay until they expire,
+     * because closing them would wake every group. Idempotent.
+     */
+    @Override
+    public void close() {
+        threads.maybeExecute(requests::close);
+        threads.close();
+    }
+
+    /** The settings of a client. Belongs to one thread. */
+    public static final class Builder {
+        private final long clusterId;
+        private final List<HostPort> seeds;
+        private @Nullable TlsClient tls;
+        private Duration timeout = Duration.ofSeconds(15);
+        private Duration attemptTimeout = Duration.ofSeconds(2);
+        private int openCallsMax = 16_384;
+
+        private Builder(long clusterId, List<HostPort> seeds) {
+            Arguments.within("the number of seeds", seeds.size(), 1, Placement.HOSTS_MAX);
+            this.clusterId = clusterId;
+            this.seeds = seeds.stream().map(Arguments::tcp).toList();
+        }
+
+        /** Connects with TLS; by default, without. The client reads the files again for each new connection. */
+        public Builder tls(TlsClient value) {
+            tls = requireNonNull(value, "tls");
+            return this;
+        }
+
+        /** The time for a call or a read that names none; by default 15 s. */
+        public Builder timeout(Duration value) {
+            timeout = checked(value);
+            return this;
+        }
+
+        /**
+         * How long a request waits for one host before it also tries the next; by default 2 s, at least 400 ms. The time doubles whenever
+         * it passes. The client also closes the connection to a host that owes an answer and sends nothing for this time.
+         */
+        public Builder attemptTimeout(Duration value) {
+            attemptTimeout = Arguments.within("attemptTimeout", value,
+                    Duration.ofMillis(4 * ClientMessage.Working.INTERVAL_MILLIS), TIMEOUT_MAX);
+            return this;
+        }
+
+        /** The greatest number of calls and reads without a result; by default 16,384. The client refuses further ones at once. */
+        public Builder openCallsMax(int value) {
+            openCallsMax = Arguments.within("openCallsMax", value, 1, Integer.MAX_VALUE);
+            return this;
+        }
+
+        /**
+         * Creates the client. It connects with its first request.
+         *
+         * @throws IOException if a file for TLS is missing or invalid
+         */
+        public RaftClient open() throws IOException {
+            if (tls != null) {
+                Dialer.context(tls);
+            }
+            return new RaftClient(this);
+        }
+    }
+}

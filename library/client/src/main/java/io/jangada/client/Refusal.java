@@ -1,0 +1,18 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+/** The reason why a call or a read was refused. */
+public enum Refusal {
+    /** No host could serve the request before its timeout: hosts were unreachable or busy, or the group had no leader. */
+    UNAVAILABLE,
+    /** The timeout has passed, and in the last search each known host said that it does not serve the group. */
+    NO_SUCH_GROUP,
+    /** The handshake with each known host has failed because of TLS, the cluster ID or the protocol. */
+    REJECTED,
+    /** The command, the query or the query's answer is too long, or the query function has thrown an exception. */
+    INVALID,
+    /** The client has too many open calls and reads. */
+    OVERLOADED,
+    /** The client is closed. */
+    CLOSED
+}

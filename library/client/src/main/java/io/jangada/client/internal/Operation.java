@@ -1,0 +1,68 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.internal;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
+import java.time.Duration;
+
+/** The work that a request asks of a group. Immutable. */
+public sealed interface Operation {
+
+    /** The application's bytes. */
+    Bytes body();
+
+    /** Writes a byte for the kind, and the fields. */
+    void write(FieldWriter out);
+
+    /** Reads the bytes of {@link #write}. */
+    static Operation read(FieldReader in) {
+        int kind = in.int8();
+        return switch (kind) {
+            case 1 -> new Open();
+            case 2 -> new Call(in.int64(), in.int64(), in.int64(), in.sizedBytes());
+            case 3 -> new Read(Consistency.LINEARIZABLE, in.sizedBytes());
+            case 4 -> new Read(
+                    new Consistency.Stale(in.int64(), Duration.ofSeconds(in.int64(), in.int32())),
+                    in.sizedBytes());
+            default -> throw new MalformedFieldException("the unknown operation " + kind);
+        };
+    }
+
+    /** Opens a session. */
+    record Open() implements Operation {
+        @Override
+        public Bytes body() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int8(1);
+        }
+    }
+
+    /** Applies the command {@code number} of a session. The client will not repeat a command below {@code firstOpen}. */
+    record Call(long session, long number, long firstOpen, Bytes body) implements Operation {
+        @Override
+        public void write(FieldWriter out) {
+            out.int8(2).int64(session);
+            out.int64(number).int64(firstOpen).sizedBytes(body);
+        }
+    }
+
+    /** Runs a query. */
+    record Read(Consistency how, Bytes body) implements Operation {
+        @Override
+        public void write(FieldWriter out) {
+            switch (how) {
+                case Consistency.Linearizable ignored -> out.int8(3);
+                case Consistency.Stale(long minIndex, Duration lag) ->
+                    out.int8(4).int64(minIndex).int64(lag.toSeconds()).int32(lag.toNanosPart());
+            }
+            out.sizedBytes(body);
+        }
+    }
+}

@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** A client for groups that run in other processes. Begin with {@link io.jangada.client.RaftClient}. */
+@NullMarked
+package io.jangada.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,164 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.service;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.client.internal.Arguments;
+import io.jangada.client.internal.Frames;
+import io.jangada.client.internal.IoThreads;
+import io.jangada.network.HostPort;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TlsContexts;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.ResultCodec;
+import io.jangada.raftnode.SessionAnswer;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the groups of a host to each {@code RaftClient}, on a port of its own. Open one on every host, and {@linkplain #serve add} each
+ * group after its start. A client that can connect may call and read all these groups. Thread-safe.
+ */
+public final class ClientService implements AutoCloseable {
+    private final IoThreads threads;
+    private final ServedGroups groups;
+    private final HostPort address;
+
+    private ClientService(IoThreads threads, ServedGroups groups, HostPort address) {
+        this.threads = threads;
+        this.groups = groups;
+        this.address = address;
+    }
+
+    /**
+     * A service for the groups of {@code host}.
+     *
+     * @param listen a TCP address; the port 0 means any free port
+     */
+    public static Builder builder(RaftHost host, HostPort listen) {
+        return new Builder(requireNonNull(host, "host"), Arguments.tcp(listen));
+    }
+
+    /**
+     * Serves a group until it stops on this host, or until {@link #withdraw}. Replaces an earlier group with the same number. Opens the host
+     * if that is only prepared.
+     *
+     * @param node a group whose state machine has sessions, in memory or on disk
+     * @param results encodes the results of commands; the service's thread may call it too
+     * @param queries answers a query from the group's state. It runs as in {@link RaftNode#read(Consistency, java.util.function.Supplier)},
+     *     so it needs no lock, and should be short. If it throws, the client gets the exception's text, and the group goes on
+     * @throws IllegalArgumentException if {@code node} belongs to another host
+     */
+    public <R> void serve(RaftNode<SessionAnswer<R>> node, ResultCodec<R> results,
+            Function<Bytes, Bytes> queries) {
+        groups.add(new ServedGroup<>(requireNonNull(node, "node"),
+                requireNonNull(results, "results"), requireNonNull(queries, "queries")));
+    }
+
+    /** Stops serving {@code group}, if it is served. Open requests go on; clients send further ones to other hosts. */
+    public void withdraw(long group) {
+        groups.remove(group);
+    }
+
+    /** The address at which the service listens, with the actual port. */
+    public HostPort address() {
+        return address;
+    }
+
+    /** Closes the port and all connections, but not the host. Clients repeat their open requests elsewhere. Waits at most 5 s. Idempotent. */
+    @Override
+    public void close() {
+        threads.close();
+    }
+
+    /** The settings of a service. Belongs to one thread. */
+    public static final class Builder {
+        private final RaftHost host;
+        private final HostPort listen;
+        private @Nullable PeerTls tls;
+        private @Nullable Function<Member, HostPort> addresses;
+        private int messageBytesMax = 1 << 20;
+        private int connectionsMax = 1_024;
+        private int openCallsMax = 16_384;
+
+        private Builder(RaftHost host, HostPort listen) {
+            this.host = host;
+            this.listen = listen;
+        }
+
+        /**
+         * Tells at which address clients reach the service of a member. By default, that is the name in the member's first address, with the
+         * port at which this service was told to listen. The service's thread calls the function, which must not block, and may keep its
+         * result until the group's members change. If the function throws, clients do not learn of that member.
+         */
+        public Builder addresses(Function<Member, HostPort> value) {
+            addresses = requireNonNull(value, "addresses");
+            return this;
+        }
+
+        /** Accepts only TLS; by default, only plain TCP. With {@link PeerTls#mutual}, each client needs a certificate. */
+        public Builder tls(PeerTls value) {
+            tls = requireNonNull(value, "tls");
+            return this;
+        }
+
+        /** The longest command, query or result; by default 1 MiB, at most 64 MiB. Use the same value on all hosts. */
+        public Builder messageBytesMax(int value) {
+            messageBytesMax = Arguments.within("messageBytesMax", value, 1,
+                    Frames.MESSAGE_BYTES_MAX);
+            return this;
+        }
+
+        /** The greatest number of connections; by default 1,024. The service closes further ones at once. */
+        public Builder connectionsMax(int value) {
+            connectionsMax = Arguments.within("connectionsMax", value, 1, Integer.MAX_VALUE);
+            return this;
+        }
+
+        /** The greatest number of open calls and reads of one connection; by default 16,384. The client must repeat further ones. */
+        public Builder openCallsMax(int value) {
+            openCallsMax = Arguments.within("openCallsMax", value, 1, Integer.MAX_VALUE);
+            return this;
+        }
+
+        /**
+         * Begins to listen. Blocks.
+         *
+         * @throws IOException if the address is unknown or in use, or a file for TLS is missing or invalid
+         */
+        public ClientService open() throws IOException {
+            ServiceSettings settings = new ServiceSettings(host.clusterId(), host.memberId(),
+                    tls != null,
+                    messageBytesMax, connectionsMax, openCallsMax);
+            IoThreads threads = new IoThreads("client-service");
+            try {
+                Warnings warnings = new Warnings();
+                KnownHosts known = new KnownHosts(addresses != null ? addresses : this::atSamePort,
+                        warnings);
+                ServedGroups groups = new ServedGroups(settings, known);
+                TlsContexts contexts = tls == null
+                        ? null
+                        : TlsContexts.open(tls, threads.blocking(), InstantSource.system());
+                ServicePort port = new ServicePort(
+                        new ServiceParts(settings, threads, groups, warnings), contexts);
+                return new ClientService(threads, groups, port.listen(listen));
+            } catch (IOException | RuntimeException e) {
+                threads.close();
+                throw e;
+            }
+        }
+
+        private HostPort atSamePort(Member member) {
+            if (member.addresses().isEmpty() || listen.port() == 0) {
+                throw new IllegalStateException(
+                        "the default needs a member with an address and a fixed port; set ClientService.Builder.addresses");
+            }
+            return new HostPort(member.addresses().getFirst().host(), listen.port());
+        }
+    }
+}

@@ -1,0 +1,189 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.service;
+
+import io.jangada.client.internal.ClientMessage;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Frames;
+import io.jangada.client.internal.Outcome;
+import io.jangada.network.tls.TlsFailure;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** The host's end of one connection: the handshake, the limits and the replies. Belongs to the service's loop. */
+@SuppressWarnings("FutureReturnValueIgnored") // Failed writes reach exceptionCaught.
+final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
+    private static final long HELLO_SECONDS_MAX = 10;
+
+    private enum State {
+        NEW, ACCEPTED, CLOSING
+    }
+
+    private final ServiceParts parts;
+    private final ServiceSettings settings;
+    private final Channel channel;
+    private final ByteBudget requests;
+    private final ByteBudget answers;
+    private State state = State.NEW;
+    private int openCount;
+    private boolean isSignalScheduled;
+
+    ServedClient(ServiceParts parts, Channel channel, ByteBudget requests, ByteBudget answers) {
+        super(ClientMessage.class);
+        this.parts = parts;
+        this.channel = channel;
+        this.requests = requests;
+        this.answers = answers;
+        settings = parts.settings();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        Future<?> timer = context.executor().schedule(() -> {
+            if (state == State.NEW) {
+                channel.close();
+            }
+        }, HELLO_SECONDS_MAX, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(ignored -> timer.cancel(false));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ClientMessage message) {
+        if (state == State.ACCEPTED && message instanceof ClientMessage.Request request) {
+            handleRequest(request);
+        } else if (state == State.NEW && message instanceof ClientMessage.Hello hello) {
+            handleHello(hello);
+        } else {
+            reject("the message " + message.getClass().getSimpleName() + " is out of place");
+        }
+    }
+
+    private void handleHello(ClientMessage.Hello hello) {
+        if (settings.requiresTls() && channel.pipeline().get(SslHandler.class) == null) {
+            reject("the host speaks TLS, but the client does not");
+        } else if (hello.versionMin() > ClientMessage.VERSION
+                || hello.versionMax() < ClientMessage.VERSION) {
+            reject("the host speaks version " + ClientMessage.VERSION + ", the client "
+                    + hello.versionMin() + " to " + hello.versionMax());
+        } else if (hello.clusterId() != settings.clusterId()) {
+            reject("the host belongs to cluster " + Long.toHexString(settings.clusterId())
+                    + ", not " + Long.toHexString(hello.clusterId()));
+        } else {
+            state = State.ACCEPTED;
+            Frames.send(channel, new ClientMessage.Welcome(ClientMessage.VERSION,
+                    settings.memberId(), settings.messageBytesMax()));
+        }
+    }
+
+    private void handleRequest(ClientMessage.Request request) {
+        int bytes = request.operation().body().size();
+        if (openCount >= settings.openCallsMax()) {
+            reply(request, new Outcome.Failed(Failure.REFUSED,
+                    "the connection has reached its limit of " + openCount + " open calls"));
+        } else if (!requests.maybeTake(bytes)) {
+            reply(request, new Outcome.Failed(Failure.REFUSED,
+                    "the host's memory for requests is used up"));
+        } else {
+            openCount++;
+            parts.groups().run(request).thenAccept(outcome -> {
+                Outcome admitted = admit(request, outcome);
+                parts.threads().maybeExecute(() -> {
+                    openCount--;
+                    requests.release(bytes);
+                    reply(request, admitted);
+                });
+            });
+        }
+    }
+
+    /** Takes the memory for an answer, or drops the answer. The thread that made the answer calls this, before it makes the next. */
+    private Outcome admit(ClientMessage.Request request, Outcome outcome) {
+        int bytes = valueBytes(outcome);
+        if (bytes > settings.messageBytesMax()) {
+            return ServedGroup.undeliverable(request.operation(),
+                    "the result has " + bytes + " bytes, more than " + settings.messageBytesMax());
+        }
+        return answers.maybeTake(bytes)
+                ? outcome
+                : new Outcome.Failed(Failure.UNKNOWN, "the host's memory for answers is used up");
+    }
+
+    private static int valueBytes(Outcome outcome) {
+        return outcome instanceof Outcome.Done done ? done.value().size() : 0;
+    }
+
+    private void reply(ClientMessage.Request request, Outcome outcome) {
+        int bytes = valueBytes(outcome);
+        if (!channel.isActive()) {
+            answers.release(bytes);
+            return;
+        }
+        Frames.send(channel,
+                new ClientMessage.Reply(request.id(), parts.groups().placement(request, outcome),
+                        outcome))
+                .addListener(ignored -> answers.release(bytes));
+    }
+
+    /** Netty calls this for a part of a frame too, so a client on a slow link hears from the host while it sends. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        scheduleSignal();
+    }
+
+    private void scheduleSignal() {
+        if (state == State.ACCEPTED && !isSignalScheduled && channel.isActive()) {
+            isSignalScheduled = true;
+            channel.eventLoop().schedule(this::signal, ClientMessage.Working.INTERVAL_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void signal() {
+        isSignalScheduled = false;
+        if (channel.isWritable()) {
+            Frames.send(channel, new ClientMessage.Working());
+        }
+        if (openCount > 0) {
+            scheduleSignal();
+        }
+    }
+
+    /** The host reads no requests while the client reads no replies. */
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        channel.config().setAutoRead(channel.isWritable());
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (TlsFailure.isTls(cause)) {
+            warn(TlsFailure.reason(cause));
+        } else if (cause instanceof DecoderException) {
+            reject("the host cannot read the client's bytes: " + cause.getMessage());
+        } else if (!(cause instanceof IOException)) {
+            warn(cause.toString());
+        }
+        state = State.CLOSING;
+        channel.close();
+    }
+
+    private void reject(String reason) {
+        if (state != State.CLOSING) {
+            state = State.CLOSING;
+            warn(reason);
+            channel.writeAndFlush(new ClientMessage.Rejection(reason))
+                    .addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private void warn(String reason) {
+        parts.warnings().warn("closed the connection of a client",
+                reason + " from=" + channel.remoteAddress());
+    }
+}

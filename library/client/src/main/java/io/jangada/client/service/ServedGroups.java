@@ -1,0 +1,70 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.service;
+
+import io.jangada.client.internal.ClientMessage;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.Placement;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.RaftObserver;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The groups of a service. Any thread may add and remove groups; the other methods belong to the service's loop. */
+final class ServedGroups {
+    private final ServiceSettings settings;
+    private final KnownHosts known;
+    private final Map<Long, ServedGroup<?>> groups = new ConcurrentHashMap<>();
+
+    ServedGroups(ServiceSettings settings, KnownHosts known) {
+        this.settings = settings;
+        this.known = known;
+    }
+
+    void add(ServedGroup<?> group) {
+        if (!group.sessions().runsOn(settings.clusterId(), settings.memberId())) {
+            throw new IllegalArgumentException("the node belongs to another host than member "
+                    + Long.toHexString(settings.memberId()));
+        }
+        long id = group.sessions().group();
+        groups.put(id, group);
+        known.add(group.node().members());
+        group.node().addObserver(new RaftObserver() {
+            @Override
+            public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
+                known.add(group.node().members());
+            }
+
+            @Override
+            public void stopped(Optional<Throwable> failure) {
+                known.add(group.node().members());
+                groups.remove(id, group);
+            }
+        });
+    }
+
+    void remove(long group) {
+        groups.remove(group);
+    }
+
+    /** Runs the operation of {@code request}. The future never completes exceptionally. */
+    CompletableFuture<Outcome> run(ClientMessage.Request request) {
+        ServedGroup<?> group = groups.get(request.group());
+        return group != null
+                ? group.run(request.operation())
+                : CompletableFuture.completedFuture(new Outcome.Failed(Failure.NOT_HERE,
+                        "the host does not serve group " + request.group()));
+    }
+
+    /** The directions that go with the reply to {@code request}. */
+    Placement placement(ClientMessage.Request request, Outcome outcome) {
+        ServedGroup<?> group = groups.get(request.group());
+        if (outcome instanceof Outcome.Failed failed && failed.failure() == Failure.NOT_HERE) {
+            return new Placement(0, 0, known.all());
+        }
+        return group == null ? Placement.NONE : group.placement(request.stamp(), known);
+    }
+}
