@@ -12,6 +12,7 @@ import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.placement.Placement;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -34,6 +35,7 @@ final class LifeCycle {
     private final HostParts parts;
     private final EventLoop walLoop;
     private final Introductions introductions;
+    private final Placement placement;
     private final Map<Long, RunningNode<?>> groups;
     private final BooleanSupplier closing;
     private final Setting setting;
@@ -54,11 +56,12 @@ final class LifeCycle {
             Supplier<List<HostPort>> bound) {}
 
     /** Only this class changes {@code groups}, the host's started groups. */
-    LifeCycle(HostParts parts, EventLoop walLoop, Introductions introductions,
+    LifeCycle(HostParts parts, EventLoop walLoop, Introductions introductions, Placement placement,
             Map<Long, RunningNode<?>> groups, BooleanSupplier closing, Setting setting) {
         this.parts = parts;
         this.walLoop = walLoop;
         this.introductions = introductions;
+        this.placement = placement;
         this.groups = groups;
         this.closing = closing;
         this.setting = setting;
@@ -108,6 +111,7 @@ final class LifeCycle {
         RunningNode<R> node = RunningNode.start(config, machine, parts,
                 (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
                 introductions);
+        placement.add(node.seat());
         groups.put(config.group(), node);
         if (closing.getAsBoolean()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();

@@ -28,6 +28,7 @@ import io.jangada.raftnode.membership.AddressFile;
 import io.jangada.raftnode.membership.HostPeers;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.placement.Placement;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
@@ -80,6 +81,7 @@ final class OpenHost {
     private final Questions questions;
     private final LifeCycle lifeCycle;
     private final LogBursts bursts;
+    private final Placement placement;
     private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
     private final UnknownGroups unknownGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -117,7 +119,8 @@ final class OpenHost {
         questions = new Questions(transport.network(), nodeLoop, from.loops().clock(),
                 member.saved().run().nonce());
         introductions = new Introductions(parts, member, from.version(), this::fail);
-        lifeCycle = new LifeCycle(parts, walLoop, introductions, groups, closing::get,
+        placement = new Placement(parts, from.balancesLeaders(), closing::get);
+        lifeCycle = new LifeCycle(parts, walLoop, introductions, placement, groups, closing::get,
                 new LifeCycle.Setting(from.wal().recordBytesMax(),
                         wal.isNew() && member.saved().run().number() > 1,
                         transport.own() != null, this::boundAddresses));
@@ -306,6 +309,7 @@ final class OpenHost {
     /** Passes the network's events and Raft's messages to their groups, and all other messages to the {@link PeerMessageHandler}. */
     private final class Incoming implements NetworkListener {
         private final PeerMessageHandler handler = new PeerMessageHandler(introductions, questions,
+                placement,
                 groups);
         private final PeerRecovery recovery = introductions.recovery();
 

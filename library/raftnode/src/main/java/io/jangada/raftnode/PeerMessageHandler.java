@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.messages.Questions;
+import io.jangada.raftnode.placement.Placement;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.util.Map;
 import java.util.Optional;
@@ -12,13 +13,15 @@ import java.util.function.Consumer;
 final class PeerMessageHandler {
     private final Introductions introductions;
     private final Questions questions;
+    private final Placement placement;
     private final Map<Long, RunningNode<?>> groups;
 
     /** @param groups a thread-safe view of the host's groups */
-    PeerMessageHandler(Introductions introductions, Questions questions,
+    PeerMessageHandler(Introductions introductions, Questions questions, Placement placement,
             Map<Long, RunningNode<?>> groups) {
         this.introductions = introductions;
         this.questions = questions;
+        this.placement = placement;
         this.groups = groups;
     }
 
@@ -32,6 +35,8 @@ final class PeerMessageHandler {
                 group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
             case PeerMessage.Removed removal ->
                 group(removal.group()).ifPresent(node -> node.removedBy(from));
+            case PeerMessage.LeaderOffer offer -> placement.receive(from, offer, reply);
+            case PeerMessage.LeaderAnswer answer -> placement.receive(from, answer);
             case PeerMessage.Question question -> questions.receive(from, question, reply);
             case PeerMessage.Answer answer -> questions.receive(from, answer);
         }

@@ -40,6 +40,7 @@ public final class RaftHostBuilder {
     private @Nullable DamagedLog damagedLog;
     private RaftMetrics metrics = RaftMetrics.NONE;
     private boolean tracing;
+    private boolean balancesLeaders;
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
 
@@ -203,6 +204,15 @@ public final class RaftHostBuilder {
         return this;
     }
 
+    /**
+     * Whether this host transfers leaders to peers that lead at least two groups fewer. {@link RaftNode#leaderPriorities Priorities} come
+     * first. Switch it on for all hosts: a host without it takes leaders, but gives none. Default: false.
+     */
+    public RaftHostBuilder balanceLeaders(boolean value) {
+        balancesLeaders = value;
+        return this;
+    }
+
     /** Default: {@link ThreadEventLoops}. */
     public RaftHostBuilder loops(EventLoops value) {
         loops = value;
@@ -328,6 +338,10 @@ public final class RaftHostBuilder {
 
     RaftMetrics metrics() {
         return metrics;
+    }
+
+    boolean balancesLeaders() {
+        return balancesLeaders;
     }
 
     boolean tracing() {

@@ -12,6 +12,7 @@ import io.jangada.raftnode.recovery.VotingGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * future completes, at the latest some ticks after the proposal timeout. The group's loops complete
  * the futures, so a dependent stage that blocks needs its own executor.
  *
- * <p>On a {@linkplain RaftHostBuilder#prepare prepared} host that is not open yet, each method but {@link #addObserver} first opens the
- * host, and blocks meanwhile.
+ * <p>On a {@linkplain RaftHostBuilder#prepare prepared} host that is not open yet, each method but {@link #addObserver} and
+ * {@link #leaderPriorities} first opens the host, and blocks meanwhile.
  *
  * @param <R> the state machine's result for a command
  */
@@ -135,6 +136,25 @@ public final class RaftNode<R> {
      */
     public List<Member> members() {
         return running.get().roster();
+    }
+
+    /**
+     * Says which members should lead this group. The leader transfers its leadership to the voter with the highest priority, as soon as that
+     * voter can lead. Elections do not change, so any voter may lead meanwhile.
+     *
+     * <p>Give all members the same priorities, after each start: the host does not store them. If members disagree, a leader never moves to
+     * a member that gives itself a lower priority than the leader gives itself.
+     *
+     * @param byMember by member ID, any number; a member that is left out has 0. It replaces the former priorities
+     * @throws IllegalArgumentException if an ID is 0
+     */
+    public void leaderPriorities(Map<Long, Integer> byMember) {
+        Map<Long, Integer> copy = Map.copyOf(byMember);
+        if (copy.containsKey(0L)) {
+            throw new IllegalArgumentException(
+                    "leaderPriorities has member id 0, which means nobody");
+        }
+        running.whenSet(node -> node.seat().priorities(copy));
     }
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */

@@ -51,6 +51,7 @@ import io.jangada.raftnode.membership.KnownVersions;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.messages.Inbox;
 import io.jangada.raftnode.messages.Outbox;
+import io.jangada.raftnode.placement.Seat;
 import io.jangada.raftnode.reads.LocalReads;
 import io.jangada.raftnode.reads.ReadRounds;
 import io.jangada.raftnode.recovery.Acknowledgements;
@@ -105,6 +106,7 @@ final class RunningNode<R> {
     private final LocalReads reads;
     private final Transfers transfers = new Transfers();
     private final HandOver handOver;
+    private final Seat seat;
     private final ApplyLag applyLag;
     private final FullDisks fullDisks;
     private final FirstElection firstElection;
@@ -196,6 +198,7 @@ final class RunningNode<R> {
                         && introductions.recovery().isIntact(votingGroup, peer),
                 this::changeMembership,
                 this::transferLeadership, stopped::get);
+        seat = new Seat(parts, core, votingGroup.votingRight()::votes, this::transferLeadership);
         exporter = new Exporter(parts, this, guarded);
         peers.start(applied.confState());
         snapshots.countFrom(applied.index());
@@ -275,6 +278,10 @@ final class RunningNode<R> {
 
     CompletableFuture<MembershipResult> changeMembership(ConfChange change) {
         return proposer.propose(node, change);
+    }
+
+    Seat seat() {
+        return seat;
     }
 
     Membership membership() {

@@ -15,11 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /** A network that remembers which addresses it was given. */
 final class KnownPeers implements Network {
     final SortedMap<Long, List<HostPort>> addresses = new TreeMap<>();
     LongPredicate congested = peer -> false;
+    Predicate<Bytes> losesNote = note -> false;
     private final Network network;
 
     KnownPeers(Network network) {
@@ -60,7 +62,9 @@ final class KnownPeers implements Network {
 
     @Override
     public void sendNote(long peer, Bytes note) {
-        network.sendNote(peer, note);
+        if (!losesNote.test(note)) {
+            network.sendNote(peer, note);
+        }
     }
 
     @Override

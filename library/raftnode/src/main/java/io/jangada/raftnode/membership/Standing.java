@@ -31,6 +31,7 @@ public final class Standing {
     private final long member;
     private final LogLevels levels;
     private final CopyOnWriteArrayList<RaftObserver> observers = new CopyOnWriteArrayList<>();
+    private Runnable changed = () -> {};
     private long term;
     private RoleName role = RoleName.FOLLOWER;
     private boolean stopped;
@@ -146,6 +147,7 @@ public final class Standing {
         electorate = electorate(index, now);
         confState = now;
         removed = isWithoutThis(now);
+        changed.run();
     }
 
     /** Whether this member was removed from the group, as far as it has heard; any thread. */
@@ -227,6 +229,7 @@ public final class Standing {
 
     public void leader(long now) {
         leader = now;
+        changed.run();
         LOGGER.log(level(Level.INFO, "leader changed"),
                 "leader changed group={0} member={1} leader={2} term={3}", group,
                 Long.toHexString(member), Long.toHexString(now), term);
@@ -260,6 +263,7 @@ public final class Standing {
         stopped = true;
         lags = false;
         this.failure = failure;
+        changed.run();
         for (RaftObserver observer : observers) {
             try {
                 Interrupts.clearAfter(() -> observer.stopped(failure));
@@ -270,6 +274,15 @@ public final class Standing {
                         unexpected);
             }
         }
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    /** Sets the one listener that runs after each change of the leader or the membership, and after the stop. */
+    public void onChange(Runnable listener) {
+        changed = listener;
     }
 
     /** Whether a failure has stopped the group; any thread. */

@@ -3,6 +3,7 @@ package io.jangada.raftnode.protocol.internal;
 
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V1;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
@@ -45,7 +46,9 @@ public sealed interface PeerMessage {
                 new Kind<>(6, V1, ProposalsRefused.class, ProposalsRefused::read),
                 new Kind<>(7, V1, Removed.class, Removed::read),
                 new Kind<>(8, V2, Question.class, Question::read),
-                new Kind<>(9, V2, Answer.class, Answer::read)));
+                new Kind<>(9, V2, Answer.class, Answer::read),
+                new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
+                new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read)));
 
         private Tags() {}
     }
@@ -216,6 +219,65 @@ public sealed interface PeerMessage {
 
         private static Removed read(FieldReader in) {
             return new Removed(in.int64());
+        }
+    }
+
+    /**
+     * The sender leads some groups, and asks which of them the receiver would take. Without groups, it only asks for the receiver's count.
+     *
+     * @param number the sender's number for this offer
+     * @param leaderCount how many groups the sender leads
+     * @param wantedCount the most groups that the receiver should accept
+     * @param isForBalance whether the reason is the receiver's lower count, and not its higher priority
+     * @param priorities by offered group, the sender's own priority; at most {@link #GROUPS_MAX}
+     */
+    record LeaderOffer(long number, int leaderCount, int wantedCount, boolean isForBalance,
+            Map<Long, Integer> priorities) implements PeerMessage {
+
+        public static final int GROUPS_MAX = 32;
+
+        public LeaderOffer {
+            priorities = Map.copyOf(priorities);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).int32(leaderCount).int32(wantedCount).flag(isForBalance);
+            out.map(priorities, out::int32);
+        }
+
+        private static LeaderOffer read(FieldReader in) {
+            return new LeaderOffer(in.int64(), in.int32(), in.int32(), in.flag(),
+                    in.map(GROUPS_MAX, in::int32));
+        }
+    }
+
+    /**
+     * The answer to a {@link LeaderOffer}. An offered group that is in neither set may be offered again at once.
+     *
+     * @param number the offer's number
+     * @param leaderCount how many groups the sender leads or has accepted
+     * @param accepted the groups that the receiver should transfer to the sender
+     * @param declined the groups that the sender cannot lead now
+     */
+    record LeaderAnswer(long number, int leaderCount, Set<Long> accepted,
+            Set<Long> declined) implements PeerMessage {
+
+        public LeaderAnswer {
+            accepted = Set.copyOf(accepted);
+            declined = Set.copyOf(declined);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).int32(leaderCount).set(accepted, out::int64).set(declined,
+                    out::int64);
+        }
+
+        private static LeaderAnswer read(FieldReader in) {
+            return new LeaderAnswer(in.int64(), in.int32(),
+                    in.set(LeaderOffer.GROUPS_MAX, in::int64),
+                    in.set(LeaderOffer.GROUPS_MAX, in::int64));
         }
     }
 

@@ -49,7 +49,9 @@ class PeerMessageTest {
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7);
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(introduction(true, true),
-            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), REMOVED);
+            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), REMOVED,
+            new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
+            new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
 
     @Test
     void messagesOfTheFirstVersionHaveTheBytesOfBothReleases() {
