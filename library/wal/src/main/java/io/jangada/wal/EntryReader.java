@@ -5,8 +5,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
-import io.jangada.wal.disk.Disk;
-import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,18 +13,15 @@ import java.util.Optional;
 
 /** Reads entries of one group back from the log's files, and checks them. For one read, in one thread. */
 final class EntryReader {
-    /** Many records of other groups may lie between two entries of a group. */
-    private static final int WINDOW_BYTES = 32 << 10;
-
-    private final Disk disk;
+    private final SegmentCursor cursor;
     private final long group;
     private final long from;
     private final List<Entry> entries = new ArrayList<>();
     private long bytesLeft;
 
     /** A reader that begins at the index {@code from}, and ends with the entry that reaches {@code bytesMax}. */
-    EntryReader(Disk disk, long group, long from, long bytesMax) {
-        this.disk = disk;
+    EntryReader(SegmentCursor cursor, long group, long from, long bytesMax) {
+        this.cursor = cursor;
         this.group = group;
         this.from = from;
         bytesLeft = bytesMax;
@@ -34,17 +29,9 @@ final class EntryReader {
 
     /** Reads the entries in {@code parts}. */
     List<Entry> read(List<EntryRun.Part> parts) throws IOException {
-        int at = 0;
-        while (at < parts.size() && bytesLeft > 0) {
-            Segment segment = parts.get(at).segment();
-            try (DiskFile file = disk.open(segment.path())) {
-                var reader = new SegmentReader(file, segment.path(), segment.header().blank(),
-                        WINDOW_BYTES);
-                RecordFormat format = segment.header().format();
-                while (at < parts.size() && parts.get(at).segment().equals(segment)) {
-                    read(parts.get(at++), reader, format);
-                }
-            }
+        for (int at = 0; at < parts.size() && bytesLeft > 0; at++) {
+            SegmentCursor.Open open = cursor.moveTo(parts.get(at).segment());
+            read(parts.get(at), open.reader(), open.format());
         }
         return entries;
     }

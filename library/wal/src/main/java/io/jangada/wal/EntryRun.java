@@ -38,7 +38,12 @@ final class EntryRun {
      * @param offset the position of {@code first} in the segment
      * @param bytes the size of their records, or more
      */
-    record Part(Segment segment, long offset, EntryId first, long last, long bytes) {}
+    record Part(Segment segment, long offset, EntryId first, long last, long bytes) {
+        /** The most bytes from the start of the first entry to the end of the last. */
+        long spanBytes() {
+            return bytes + (last - first.index()) * GAP_BYTES_MAX;
+        }
+    }
 
     /** A run without entries yet. */
     EntryRun(Segment segment, EntryId first) {

@@ -8,11 +8,13 @@ import io.jangada.wal.disk.Disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogContent {
     private final Disk disk;
-    private final Map<Long, StoredGroup> groups = new ConcurrentSkipListMap<>();
+    private final Map<Long, StoredGroup> groups = new ConcurrentHashMap<>();
     private final ArrayDeque<ClosedSegment> closed = new ArrayDeque<>();
     private @Nullable StoredGroup lastGroup;
     private boolean inFirstBatch = true;
@@ -31,7 +33,7 @@ final class LogContent {
     /**
      * A finished segment, which is only kept for its entries.
      *
-     * @param indexMax for each group, its highest index in this segment
+     * @param indexMax for each group that may still need the segment, its highest index in this segment
      */
     record ClosedSegment(Segment segment, Map<Long, Long> indexMax) {}
 
@@ -45,7 +47,8 @@ final class LogContent {
 
     /** In ascending order. */
     List<StoredGroup> groups() {
-        return List.copyOf(groups.values());
+        return groups.values().stream().sorted(Comparator.comparingLong(StoredGroup::group))
+                .toList();
     }
 
     /** The oldest first. */
@@ -154,11 +157,15 @@ final class LogContent {
     Map<Long, Long> holders(ClosedSegment segment) {
         Map<Long, Long> holders = new TreeMap<>();
         segment.indexMax().forEach((group, index) -> {
-            if (index > group(group).mark().index()) {
+            if (needs(group, index)) {
                 holders.put(group, index);
             }
         });
         return holders;
+    }
+
+    private boolean needs(long group, long index) {
+        return index > group(group).mark().index();
     }
 
     /** The {@link #holders} of the oldest closed segment; empty if there is none. */
@@ -169,10 +176,23 @@ final class LogContent {
     /** Forgets the oldest segments, as long as no group needs them, and returns them. */
     List<Segment> takeUnneeded() {
         List<Segment> unneeded = new ArrayList<>();
-        while (!closed.isEmpty() && oldestHolders().isEmpty()) {
+        while (!closed.isEmpty() && !isNeeded(closed.getFirst())) {
             unneeded.add(closed.removeFirst().segment());
             closedBytes -= unneeded.getLast().header().fileBytes();
         }
         return unneeded;
+    }
+
+    /* Each mark leads here. So this method stops at the first holder, and forgets the groups before it, whose marks cannot go back. */
+    private boolean isNeeded(ClosedSegment segment) {
+        Iterator<Map.Entry<Long, Long>> writers = segment.indexMax().entrySet().iterator();
+        while (writers.hasNext()) {
+            Map.Entry<Long, Long> writer = writers.next();
+            if (needs(writer.getKey(), writer.getValue())) {
+                return true;
+            }
+            writers.remove();
+        }
+        return false;
     }
 }

@@ -77,8 +77,8 @@ record Rewrite(List<StoredGroup> groups) {
                 + BatchBuffer.recordBytes(BatchBuffer.HARD_STATE_BYTES);
     }
 
-    /** Writes the copies, and gives their records to {@code copies}. */
-    void writeTo(SegmentDraft draft, LogContent copies) throws IOException {
+    /** Reads the entries with {@code old}, writes the copies, and gives their records to {@code copies}. */
+    void writeTo(SegmentDraft draft, SegmentCursor old, LogContent copies) throws IOException {
         if (groups.isEmpty()) {
             return;
         }
@@ -88,7 +88,7 @@ record Rewrite(List<StoredGroup> groups) {
             batch.mark(group.group(), group.mark(), draft.format());
             long next = group.mark().index() + 1;
             while (next <= group.lastIndex()) {
-                List<Entry> page = group.read(next, BATCH_BYTES);
+                List<Entry> page = group.read(old, next, BATCH_BYTES);
                 page.forEach(entry -> batch.entry(group.group(), entry, draft.format()));
                 next = page.getLast().index() + 1;
                 if (batch.sealedBytes() > BATCH_BYTES + RecordFormat.HEADER_BYTES) {

@@ -20,6 +20,11 @@ final class Segments {
     private static final Logger LOGGER = System.getLogger(Wal.class.getName());
     /** The size of the first segment. A new member waits until it is allocated. */
     private static final long FIRST_SEGMENT_BYTES = 8L << 20;
+    /**
+     * A segment is at least this many times as large as its checkpoint. Otherwise, the checkpoint of very many groups would fill the
+     * segment, and each force would begin another one.
+     */
+    private static final long CHECKPOINTS_PER_SEGMENT = 4;
 
     private final Disk disk;
     private final Path directory;
@@ -263,14 +268,18 @@ final class Segments {
         }
         long needed = SegmentHeader.BYTES + rewrite.bytes() + checkpoint.sealedBytes()
                 + buffer.sealedBytes();
+        long usual = Math.max(config.segmentBytes(),
+                CHECKPOINTS_PER_SEGMENT * checkpoint.sealedBytes());
         var header = new SegmentHeader(SegmentHeader.VERSION, active.header().identity(),
                 active.header().sequence() + 1, active.end(), nextBatch,
-                Math.max(needed, config.segmentBytes()));
+                Math.max(needed, usual));
         try (var draft = new SegmentDraft(disk, preparer, header)) {
             mustRoll = true;
             LogContent copies = new LogContent(disk);
             draft.write(checkpoint);
-            rewrite.writeTo(draft, copies);
+            try (var old = new SegmentCursor(disk, SegmentCursor.WINDOW_BYTES_MAX)) {
+                rewrite.writeTo(draft, old, copies);
+            }
             ActiveSegment next = draft.name();
             active.file().close();
             content.endSegment(active.segment());

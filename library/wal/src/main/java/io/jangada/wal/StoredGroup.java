@@ -61,8 +61,9 @@ public final class StoredGroup {
         long bytes = Math.max(1, bytesMax);
         List<EntryRun.Part> parts = parts(from, bytes);
         while (true) {
-            try {
-                return new EntryReader(disk, group, from, bytes).read(parts);
+            long spanBytes = parts.stream().mapToLong(EntryRun.Part::spanBytes).max().orElse(0);
+            try (var cursor = new SegmentCursor(disk, spanBytes)) {
+                return new EntryReader(cursor, group, from, bytes).read(parts);
             } catch (IOException failed) {
                 // The log may have rewritten or dropped the entry meanwhile, and reused its file.
                 List<EntryRun.Part> now = parts(from, bytes);
@@ -72,6 +73,11 @@ public final class StoredGroup {
                 parts = now;
             }
         }
+    }
+
+    /** Like the other {@code read}, for the log's thread: no entry can move meanwhile. */
+    List<Entry> read(SegmentCursor cursor, long from, long bytesMax) throws IOException {
+        return new EntryReader(cursor, group, from, bytesMax).read(parts(from, bytesMax));
     }
 
     private synchronized List<EntryRun.Part> parts(long from, long bytesMin) {

@@ -5,7 +5,8 @@ package io.jangada.wal;
  * The limits of a log.
  *
  * @param segmentBytes the size of a segment file, which is allocated at its creation; 64 MiB by
- *     default. The first segment of a new log has at most 8 MiB
+ *     default. The first segment of a new log has at most 8 MiB. A segment is larger if the marks and hard states of
+ *     all groups would fill more than a quarter of it
  * @param recordBytesMax the largest data of one entry or mark; 64 MiB by default. An append
  *     with a larger one is refused, and a larger size in a stored record counts as damage
  * @param batchBytesMax the size of the records that wait for {@link Wal#force}; 64 MiB by
