@@ -2,7 +2,6 @@
 package io.jangada.raft.node;
 
 import io.jangada.raft.model.Message;
-import java.util.ArrayDeque;
 
 /**
  * The queue in front of the core. It takes the messages, proposals, ticks and requests for the node
@@ -25,15 +24,15 @@ final class Mailbox {
 
     /** The items that one run of the loop takes. Belongs to the loop. */
     static final class Batch {
-        final ArrayDeque<Message> messages = new ArrayDeque<>();
-        final ArrayDeque<Request> requests = new ArrayDeque<>();
+        final BurstQueue<Message> messages = new BurstQueue<>();
+        final BurstQueue<Request> requests = new BurstQueue<>();
         int ticks;
     }
 
     private final NodeLimits limits;
-    private final ArrayDeque<Message> messages = new ArrayDeque<>();
-    private final ArrayDeque<Request> requests = new ArrayDeque<>();
-    private final ArrayDeque<Proposal> proposals = new ArrayDeque<>();
+    private final BurstQueue<Message> messages = new BurstQueue<>();
+    private final BurstQueue<Request> requests = new BurstQueue<>();
+    private final BurstQueue<Proposal> proposals = new BurstQueue<>();
     private int ticks;
     private int proposalCount;
     private long proposalBytes;
@@ -142,14 +141,11 @@ final class Mailbox {
      * Moves all items into {@code batch} and {@code held}. Proposals still count for the limits
      * until {@link #release}.
      */
-    synchronized void drain(Batch batch, ArrayDeque<Proposal> held) {
-        batch.messages.addAll(messages);
-        messages.clear();
-        batch.requests.addAll(requests);
-        requests.clear();
+    synchronized void drain(Batch batch, BurstQueue<Proposal> held) {
+        messages.moveTo(batch.messages);
+        requests.moveTo(batch.requests);
         advanceCount = 0;
-        held.addAll(proposals);
-        proposals.clear();
+        proposals.moveTo(held);
         batch.ticks += ticks;
         ticks = 0;
     }

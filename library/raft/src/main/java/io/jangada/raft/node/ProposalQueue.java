@@ -6,7 +6,6 @@ import io.jangada.raft.RawNode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +18,7 @@ final class ProposalQueue {
     private final RawNode raw;
     private final Mailbox mailbox;
     private final NodeLimits limits;
-    private final ArrayDeque<Proposal> held = new ArrayDeque<>();
+    private final BurstQueue<Proposal> held = new BurstQueue<>();
 
     ProposalQueue(RawNode raw, Mailbox mailbox, NodeLimits limits) {
         this.raw = raw;
@@ -28,7 +27,7 @@ final class ProposalQueue {
     }
 
     /** The queue that the mailbox fills. */
-    ArrayDeque<Proposal> held() {
+    BurstQueue<Proposal> held() {
         return held;
     }
 
@@ -84,8 +83,11 @@ final class ProposalQueue {
     }
 
     private boolean fits(int count, long bytes) {
-        Proposal next = held.peek();
-        return next != null && next.change() == null && count < limits.batchCountMax()
+        if (held.isEmpty()) {
+            return false;
+        }
+        Proposal next = held.element();
+        return next.change() == null && count < limits.batchCountMax()
                 && (count == 0 || bytes + next.bytes() <= limits.batchBytesMax());
     }
 

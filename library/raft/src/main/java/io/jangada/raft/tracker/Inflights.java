@@ -14,11 +14,14 @@ import java.util.Arrays;
  */
 public final class Inflights {
     private static final int CAPACITY_FIRST = 8;
+    /** An empty window gives up a larger ring, because its group may now be idle for long. */
+    private static final int CAPACITY_KEPT = 32;
+    private static final long[] NONE = {};
 
     private final int countMax;
     private final long bytesMax;
-    private long[] indexes = {};
-    private long[] sizes = {};
+    private long[] indexes = NONE;
+    private long[] sizes = NONE;
     private int start;
     private int count;
     private long bytes;
@@ -116,6 +119,10 @@ public final class Inflights {
         }
         if (count == 0) {
             start = 0;
+            if (indexes.length > CAPACITY_KEPT) {
+                indexes = NONE;
+                sizes = NONE;
+            }
         }
     }
 }

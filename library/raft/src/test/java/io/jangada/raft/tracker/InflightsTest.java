@@ -78,6 +78,16 @@ final class InflightsTest {
         assertThatThrownBy(() -> inflights.add(3, 1)).isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void emptyWindowGivesUpALargeRing() {
+        var inflights = new Inflights(256, 0);
+        for (long index = 1; index <= 256; index++) {
+            inflights.add(index, 1);
+        }
+        inflights.freeTo(256);
+        assertThat(inflights.capacity()).isZero();
+    }
+
     @ParameterizedTest
     @DisplayName("behaves as a queue whatever comes")
     @ValueSource(longs = {1, 2, 3, 4, 5})

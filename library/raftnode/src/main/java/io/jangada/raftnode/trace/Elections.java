@@ -12,7 +12,7 @@ final class Elections {
     static final int KEPT_MAX = 128;
 
     private final Clock clock;
-    private final ArrayDeque<ElectionStep> steps = new ArrayDeque<>();
+    private final ArrayDeque<ElectionStep> steps = new ArrayDeque<>(0);
     /** The term that this member has won, until it commits an entry or loses the leadership; otherwise 0. */
     private long wonTerm;
 

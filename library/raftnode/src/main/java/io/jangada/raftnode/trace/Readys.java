@@ -15,7 +15,7 @@ final class Readys {
     private static final int KEPT_MAX = 3;
 
     private final Clock clock;
-    private final ArrayDeque<ReadySummary> last = new ArrayDeque<>();
+    private final ArrayDeque<ReadySummary> last = new ArrayDeque<>(0);
     private long count;
 
     Readys(Clock clock) {

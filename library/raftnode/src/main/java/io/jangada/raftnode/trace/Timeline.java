@@ -43,10 +43,9 @@ public final class Timeline {
     public Timeline(boolean on, long self, Clock clock) {
         this.on = on;
         this.self = self;
-        int places = on ? PLACES : 1;
-        node = new Track(clock, places);
-        wal = new Track(clock, places);
-        apply = new Track(clock, places);
+        node = new Track(clock, PLACES);
+        wal = new Track(clock, PLACES);
+        apply = new Track(clock, PLACES);
         readys = new Readys(clock);
         elections = new Elections(clock);
     }

@@ -4,31 +4,32 @@ package io.jangada.raftnode.trace;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.TraceStep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
- * The latest marks of one loop. They are kept in ring buffers, so that a mark allocates nothing.
+ * The latest marks of one loop. They are kept in ring buffers, which grow to their limit; from then on a mark allocates nothing.
  * Thread-safe: one lock, which is contended only while another thread reads.
  */
 final class Track {
+    private static final TraceStep.Kind[] NO_KINDS = {};
+    private static final long[] NO_NUMBERS = {};
+    private static final String[] NO_THREADS = {};
+
     private final Clock clock;
-    private final TraceStep.Kind[] kinds;
-    private final long[] members;
-    private final long[] ats;
-    private final long[] numbers;
-    private final long[] nanos;
-    private final String[] threads;
+    private final int placesMax;
+    private TraceStep.Kind[] kinds = NO_KINDS;
+    private long[] members = NO_NUMBERS;
+    private long[] ats = NO_NUMBERS;
+    private long[] numbers = NO_NUMBERS;
+    private long[] nanos = NO_NUMBERS;
+    private String[] threads = NO_THREADS;
     private long count;
 
-    /** Without marks; {@code places} is a power of two. */
-    Track(Clock clock, int places) {
+    /** Without marks; {@code placesMax} is a power of two. */
+    Track(Clock clock, int placesMax) {
         this.clock = clock;
-        kinds = new TraceStep.Kind[places];
-        members = new long[places];
-        ats = new long[places];
-        numbers = new long[places];
-        nanos = new long[places];
-        threads = new String[places];
+        this.placesMax = placesMax;
     }
 
     void mark(TraceStep.Kind kind, long member, long at) {
@@ -36,6 +37,9 @@ final class Track {
     }
 
     synchronized void mark(TraceStep.Kind kind, long member, long at, long number) {
+        if (count == kinds.length && count < placesMax) {
+            grow(Math.max(1, 2 * kinds.length));
+        }
         int place = place(count);
         kinds[place] = kind;
         members[place] = member;
@@ -44,6 +48,15 @@ final class Track {
         nanos[place] = clock.nanos();
         threads[place] = Thread.currentThread().getName();
         count++;
+    }
+
+    private void grow(int places) {
+        kinds = Arrays.copyOf(kinds, places);
+        members = Arrays.copyOf(members, places);
+        ats = Arrays.copyOf(ats, places);
+        numbers = Arrays.copyOf(numbers, places);
+        nanos = Arrays.copyOf(nanos, places);
+        threads = Arrays.copyOf(threads, places);
     }
 
     /** The marks from {@code sinceNanos} on that are still here, oldest first. */
