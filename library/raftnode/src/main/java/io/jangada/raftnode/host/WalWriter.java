@@ -40,15 +40,20 @@ public final class WalWriter {
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int CHUNK = 256;
 
-    private sealed interface Job {
+    private sealed interface Job {}
+
+    private sealed interface ClientJob extends Job {
         WalClient client();
     }
 
-    private record AppendJob(WalClient client, StorageAppend append, long bytes) implements Job {}
+    private record AppendJob(WalClient client, StorageAppend append,
+            long bytes) implements ClientJob {}
 
-    private record MarkJob(WalClient client, SnapshotMark mark) implements Job {}
+    private record MarkJob(WalClient client, SnapshotMark mark) implements ClientJob {}
 
-    private record CommitJob(WalClient client, HardState hardState) implements Job {}
+    private record CommitJob(WalClient client, HardState hardState) implements ClientJob {}
+
+    private record BeginJob(long group, SnapshotMark mark, HardState hardState) implements Job {}
 
     private final Wal wal;
     private final EventLoop loop;
@@ -60,8 +65,6 @@ public final class WalWriter {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private final List<Job> buffered = new ArrayList<>();
-    /** The finished appends by client, for {@link #tell}; empty between two calls. */
-    private final Map<WalClient, List<StorageAppend>> written = new LinkedHashMap<>();
     private boolean forceNeeded;
     /** The number of written bytes that the metrics have already received. */
     private long toldBytes;
@@ -69,17 +72,19 @@ public final class WalWriter {
     private long closedBytes;
     /** Whether the log can write nothing. */
     private boolean full;
-    /** Whether there is no room for another segment. */
-    private boolean low;
+    /** Whether there is no room for another segment. Written by the WAL loop, read by any thread. */
+    private volatile boolean low;
     /** All groups that use this log, with the last hard state of each. */
     private final Map<WalClient, HardState> clients = new LinkedHashMap<>();
-    private @Nullable Exception failure;
+    /** Written by the WAL loop, read by any thread. */
+    private volatile @Nullable Exception failure;
     private long forceCount;
     /** Written by the WAL loop, read by any thread. */
     private volatile boolean forcing;
     private volatile long forceBegunNanos;
     private volatile long forces;
     private volatile boolean isOverLimit;
+    private volatile boolean hasGroups;
 
     /** @param closedBytesMax the size of the closed segments above which groups must give up old entries */
     public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
@@ -88,6 +93,7 @@ public final class WalWriter {
         logHolders = new LogHolders(wal, closedBytesMax);
         this.loop = loop;
         this.instruments = instruments;
+        hasGroups = wal.groups().stream().anyMatch(group -> !group.hardState().isEmpty());
     }
 
     /** The duration of the current force so far; 0 if there is none. Any thread. */
@@ -127,7 +133,9 @@ public final class WalWriter {
     public void serve(WalClient client) {
         loop.execute(() -> {
             clients.putIfAbsent(client, HardState.EMPTY);
-            if (low) {
+            if (failure != null) {
+                client.failed(failure);
+            } else if (low) {
                 client.diskFull(true);
             }
         });
@@ -180,6 +188,24 @@ public final class WalWriter {
         submit(new MarkJob(client, mark));
     }
 
+    /** Whether the log had a group when it was opened, or {@link #writeNow} has written one since. Any thread. */
+    public boolean hasGroups() {
+        return hasGroups;
+    }
+
+    /**
+     * Queues the first mark and hard state of a new group. All later writes of the group follow them. Any thread.
+     *
+     * @return false if the log has failed or lacks room; nothing is queued then
+     */
+    public boolean maybeBegin(long group, SnapshotMark mark, HardState hardState) {
+        if (low || failure != null) {
+            return false;
+        }
+        submit(new BeginJob(group, mark, hardState));
+        return true;
+    }
+
     /**
      * Writes a mark, a hard state and entries at once, while a group starts. WAL loop.
      *
@@ -194,6 +220,7 @@ public final class WalWriter {
         wal.mark(group, mark);
         wal.append(group, append.hardState(), append.entries());
         wal.force();
+        hasGroups = true;
     }
 
     /**
@@ -282,8 +309,13 @@ public final class WalWriter {
     }
 
     private void buffer(Job job) throws WalException {
-        clients.putIfAbsent(job.client(), HardState.EMPTY);
+        register(job);
         switch (job) {
+            case BeginJob(long group, SnapshotMark mark, HardState hardState) -> {
+                wal.mark(group, mark);
+                wal.append(group, hardState, List.of());
+                forceNeeded = true;
+            }
             case AppendJob(WalClient client, StorageAppend append, long ignored) -> {
                 if (!append.snapshot().isEmpty()) {
                     wal.mark(client.group(), new SnapshotMark(append.snapshot().id(),
@@ -305,6 +337,12 @@ public final class WalWriter {
         }
     }
 
+    private void register(Job job) {
+        if (job instanceof ClientJob owned) {
+            clients.putIfAbsent(owned.client(), HardState.EMPTY);
+        }
+    }
+
     /** Stores the last hard state of {@code client}; returns the one before. */
     private HardState remember(WalClient client, HardState next) {
         HardState before = clients.getOrDefault(client, HardState.EMPTY);
@@ -315,6 +353,8 @@ public final class WalWriter {
     }
 
     private void tell() throws WalException {
+        // A reused map would keep a table for all groups, and each call would clear all of it.
+        Map<WalClient, List<StorageAppend>> written = new LinkedHashMap<>();
         boolean hasMark = false;
         for (Job job : buffered) {
             switch (job) {
@@ -323,6 +363,8 @@ public final class WalWriter {
                     written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
                 }
                 case MarkJob ignored -> hasMark = true;
+                case BeginJob ignored -> {
+                }
                 case CommitJob ignored -> {
                 }
             }
@@ -332,7 +374,6 @@ public final class WalWriter {
             purge();
         }
         written.forEach(WalClient::written);
-        written.clear();
     }
 
     /** Deletes the segments that no group needs. If too many remain, tells the groups that hold the oldest one. */
@@ -384,7 +425,7 @@ public final class WalWriter {
     }
 
     private void fail(Exception cause) {
-        waiting.forEach(job -> clients.putIfAbsent(job.client(), HardState.EMPTY));
+        waiting.forEach(this::register);
         waiting.clear();
         buffered.clear();
         clients.keySet().forEach(client -> client.failed(cause));

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -29,7 +31,7 @@ import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a group from the disk, or begins a new one.
@@ -39,6 +41,11 @@ import java.util.function.LongConsumer;
  * that starts with a configuration). A member that joins later does not have index 1, so it gets a
  * snapshot, which has the members. The mark is durable before {@link StateMachine#initialize}:
  * after a crash in between, the next start calls that again.
+ *
+ * <p>If the log has other groups and the new group has other members, the start only queues the mark. So many starts share one force.
+ * The member promises nothing before the mark is durable: each vote and acknowledgement needs a higher term, whose record follows the
+ * mark. A crash may then leave an initialized state without a log, and the next start writes the mark again. If an older copy of the log
+ * is the real cause, the peers reveal the loss, as they do for a state in memory.
  *
  * <p>The state comes from the state machine's own storage if that has all entries up to the log's
  * mark, otherwise from the newest snapshot file. A file from another member may be ahead of the
@@ -77,11 +84,14 @@ public final class GroupRecovery {
     private final StateMachine<?> machine;
     private final SnapshotStore snapshots;
     private final LogWriter marks;
-    private final LongConsumer lost;
     private final SlabPool slabs;
     private final LogMemory logMemory;
     private final Turns turns;
     private final StoredGroup stored;
+    /** Null without a host. */
+    private final @Nullable HostParts host;
+    /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
+    private boolean owesMark;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
@@ -89,18 +99,18 @@ public final class GroupRecovery {
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
             LogWriter marks) {
         this(config, machine, host.snapshots(), host.writer().stored(config.group()), marks,
-                host.losses()::add, host.slabs(), host.logMemory(), host.turns());
+                host, host.slabs(), host.logMemory(), host.turns());
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            StoredGroup stored, LogWriter marks, LongConsumer lost, SlabPool slabs,
+            StoredGroup stored, LogWriter marks, @Nullable HostParts host, SlabPool slabs,
             LogMemory logMemory, Turns turns) {
         this.config = config;
         this.machine = machine;
         this.snapshots = snapshots;
         this.stored = stored;
         this.marks = marks;
-        this.lost = lost;
+        this.host = host;
         this.slabs = slabs;
         this.logMemory = logMemory;
         this.turns = turns;
@@ -109,7 +119,7 @@ public final class GroupRecovery {
     /** Like {@link #recover}, without a host. {@code config} names only this member, so no log is reset. */
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
-        return new GroupRecovery(config, machine, snapshots, stored, marks, group -> {},
+        return new GroupRecovery(config, machine, snapshots, stored, marks, null,
                 new SlabPool(0), new LogMemory(PAGE_BYTES, () -> 1),
                 new Turns(Runnable::run, Runnable::run, peer -> false))
                 .recover(() -> Snapshot.EMPTY);
@@ -128,9 +138,8 @@ public final class GroupRecovery {
         if (source instanceof Snapshots running) {
             applied = running.recoverFiles(machine, applied, mark.id());
         }
-        if (mark.index() == 0 && hardState.isEmpty() && applied.index() == 0
-                && config.start() == GroupStart.NEW) {
-            rewrite(false, new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers()));
+        if (mark.index() == 0 && hardState.isEmpty()) {
+            maybeBegin(applied);
         }
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
@@ -141,7 +150,27 @@ public final class GroupRecovery {
                     + lastIndex + ": one of the two is an older copy");
         }
         GroupStorage storage = storage(applied, source);
+        if (owesMark
+                && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
+            rewrite(false, mark);
+        }
         return new Recovered(storage, applied, lastChange(storage, applied));
+    }
+
+    /** Begins the empty log of an initial member. */
+    private void maybeBegin(AppliedState applied) throws IOException {
+        boolean mayQueue = host != null && host.writer().hasGroups() && config.members().size() > 1;
+        if (applied.index() == 0 && config.start() == GroupStart.NEW) {
+            moveTo(false, new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers()));
+            owesMark = true;
+        } else if (mayQueue && applied.last().equals(GroupParts.BOOTSTRAP)
+                && applied.confState().voters().size() > 1) {
+            moveTo(false, new SnapshotMark(applied.last(), applied.confState()));
+            owesMark = true;
+        }
+        if (owesMark && !mayQueue) {
+            rewrite(false, mark);
+        }
     }
 
     private long lastChange(GroupStorage storage, AppliedState applied) {
@@ -219,12 +248,15 @@ public final class GroupRecovery {
      * @throws IOException if the group has no other member
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
-        if (config.members().size() == 1) {
+        if (host == null || config.members().size() == 1) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: restore all of its directories from one backup");
         }
-        LOGGER.log(Level.ERROR, flaw + ". The other members repair this one");
-        lost.accept(config.group());
+        LOGGER.log(
+                host.instruments().levels().of(Level.ERROR, "log and state do not match",
+                        config.group()),
+                flaw + ". The other members repair this one");
+        host.losses().add(config.group());
         if (held.index() > 0) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else {
@@ -236,12 +268,17 @@ public final class GroupRecovery {
 
     /** Lets the log begin after {@code begin}, durably. */
     private void rewrite(boolean resets, SnapshotMark begin) throws IOException {
+        moveTo(resets, begin);
+        marks.write(resets, mark, hardState);
+        owesMark = false;
+    }
+
+    private void moveTo(boolean resets, SnapshotMark begin) {
         long term = Math.max(hardState.term(), begin.id().term());
         long vote = term == hardState.term() ? hardState.vote() : 0;
         hardState = new HardState(term, vote, resets
                 ? begin.index()
                 : Math.max(hardState.commit(), begin.index()));
-        marks.write(resets, begin, hardState);
         mark = begin;
         lastIndex = begin.index();
     }
