@@ -11,8 +11,9 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.liveness.Liveness;
 import io.jangada.raftnode.placement.Placement;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -36,6 +37,7 @@ final class LifeCycle {
     private final EventLoop walLoop;
     private final Introductions introductions;
     private final Placement placement;
+    private final Liveness liveness;
     private final Map<Long, RunningNode<?>> groups;
     private final BooleanSupplier closing;
     private final Setting setting;
@@ -56,12 +58,14 @@ final class LifeCycle {
             Supplier<List<HostPort>> bound) {}
 
     /** Only this class changes {@code groups}, the host's started groups. */
-    LifeCycle(HostParts parts, EventLoop walLoop, Introductions introductions, Placement placement,
+    LifeCycle(HostParts parts, EventLoop walLoop, Introductions introductions, Liveness liveness,
+            Placement placement,
             Map<Long, RunningNode<?>> groups, BooleanSupplier closing, Setting setting) {
         this.parts = parts;
         this.walLoop = walLoop;
         this.introductions = introductions;
         this.placement = placement;
+        this.liveness = liveness;
         this.groups = groups;
         this.closing = closing;
         this.setting = setting;
@@ -110,7 +114,7 @@ final class LifeCycle {
         found.remove(config.group());
         RunningNode<R> node = RunningNode.start(config, machine, parts,
                 (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
-                introductions);
+                introductions, liveness);
         placement.add(node.seat());
         groups.put(config.group(), node);
         if (closing.getAsBoolean()) { // The closing thread may have missed this group.

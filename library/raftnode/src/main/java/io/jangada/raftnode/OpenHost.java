@@ -20,6 +20,7 @@ import io.jangada.raftnode.host.SnapshotSlots;
 import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.liveness.Liveness;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
@@ -78,6 +79,7 @@ final class OpenHost {
     private final HostNetwork transport;
     private final SlotFile record;
     private final Introductions introductions;
+    private final Liveness liveness;
     private final Questions questions;
     private final LifeCycle lifeCycle;
     private final LogBursts bursts;
@@ -120,7 +122,9 @@ final class OpenHost {
                 member.saved().run().nonce());
         introductions = new Introductions(parts, member, from.version(), this::fail);
         placement = new Placement(parts, from.balancesLeaders(), closing::get);
-        lifeCycle = new LifeCycle(parts, walLoop, introductions, placement, groups, closing::get,
+        liveness = new Liveness(parts, member.saved().run().nonce(), unknownGroups::heard);
+        lifeCycle = new LifeCycle(parts, walLoop, introductions, liveness, placement, groups,
+                closing::get,
                 new LifeCycle.Setting(from.wal().recordBytesMax(),
                         wal.isNew() && member.saved().run().number() > 1,
                         transport.own() != null, this::boundAddresses));
@@ -308,7 +312,8 @@ final class OpenHost {
 
     /** Passes the network's events and Raft's messages to their groups, and all other messages to the {@link PeerMessageHandler}. */
     private final class Incoming implements NetworkListener {
-        private final PeerMessageHandler handler = new PeerMessageHandler(introductions, questions,
+        private final PeerMessageHandler handler = new PeerMessageHandler(introductions, liveness,
+                questions,
                 placement,
                 groups);
         private final PeerRecovery recovery = introductions.recovery();
@@ -346,6 +351,7 @@ final class OpenHost {
 
         @Override
         public void gone(long peer) {
+            liveness.gone(peer);
             groups.values().forEach(node -> node.inbox().gone(peer));
         }
 

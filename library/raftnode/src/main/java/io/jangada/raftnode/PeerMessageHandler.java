@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.liveness.Liveness;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.placement.Placement;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -12,14 +13,17 @@ import java.util.function.Consumer;
 /** Passes each {@link PeerMessage} that arrives to the part of the host that handles it. The network's threads call it; it never blocks. */
 final class PeerMessageHandler {
     private final Introductions introductions;
+    private final Liveness liveness;
     private final Questions questions;
     private final Placement placement;
     private final Map<Long, RunningNode<?>> groups;
 
     /** @param groups a thread-safe view of the host's groups */
-    PeerMessageHandler(Introductions introductions, Questions questions, Placement placement,
+    PeerMessageHandler(Introductions introductions, Liveness liveness, Questions questions,
+            Placement placement,
             Map<Long, RunningNode<?>> groups) {
         this.introductions = introductions;
+        this.liveness = liveness;
         this.questions = questions;
         this.placement = placement;
         this.groups = groups;
@@ -28,8 +32,11 @@ final class PeerMessageHandler {
     /** Handles {@code message}. {@code reply} reaches the process that sent it, even if two processes run as the member {@code from}. */
     void handle(long from, PeerMessage message, Consumer<PeerMessage> reply) {
         switch (message) {
-            case PeerMessage.Introduction introduction ->
+            case PeerMessage.Introduction introduction -> {
                 introductions.receive(from, introduction, reply);
+                liveness.receive(from, introduction);
+            }
+            case PeerMessage.HostHeartbeat heartbeat -> liveness.receive(from, heartbeat);
             case PeerMessage.RecoveryAnswer answer -> introductions.receive(from, answer);
             case PeerMessage.ProposalsRefused refusal ->
                 group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));

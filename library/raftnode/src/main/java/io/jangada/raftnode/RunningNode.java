@@ -38,6 +38,8 @@ import io.jangada.raftnode.leadership.ApplyLag;
 import io.jangada.raftnode.leadership.FirstElection;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.leadership.Transfers;
+import io.jangada.raftnode.liveness.Liveness;
+import io.jangada.raftnode.liveness.Sleep;
 import io.jangada.raftnode.log.FullDisks;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
@@ -93,6 +95,7 @@ final class RunningNode<R> {
 
     private final GroupParts parts;
     private final Ticker ticker;
+    private final Sleep sleep;
     private final GroupClock clock;
     /** For the node loop; other threads use {@link #node}. */
     private final RawNode core;
@@ -130,7 +133,7 @@ final class RunningNode<R> {
 
     private RunningNode(GroupConfig config, HostParts host, StateMachine<R> machine,
             GroupRecovery.Recovered recovered, Snapshots snapshots, GroupPeers peers,
-            Introductions introductions) {
+            Introductions introductions, Liveness liveness) {
         AppliedState applied = recovered.applied();
         Standing standing = new Standing(config.group(), host.memberId(),
                 recovered.storage().initialState().hardState().term(), applied.index(),
@@ -138,7 +141,8 @@ final class RunningNode<R> {
         parts = new GroupParts(config, host, recovered.storage(), snapshots, peers, standing,
                 new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
                 new Laziness(() -> lazinessChanged(introductions)),
-                new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail),
+                new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail,
+                        this::wake),
                 host.applyPool().newLoop(stopped::get, this::fail), this::fail);
         ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
                 this::ticked);
@@ -146,13 +150,15 @@ final class RunningNode<R> {
         forwarded = new Forwarded(config.group(), host.memberId(), host.network(), parts.nodeLoop(),
                 proposer.commands(), proposer.changes());
         /* After a stop, the node still has to answer the calls that wait in it. */
-        front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail);
+        front = new GuardedLoop(host.nodeLoop()::executeInPlace, () -> false, this::fail,
+                this::wake);
         core = new RawNode(parts.coreConfig(applied.index(),
                 new ChangeEndings.Refusals(parts, proposer.changes(), this::refusedAtLimit)));
         // Abstain first, because messages from peers may arrive before {@link #begin}.
         core.step(new LocalEvent.Abstain(true));
-        clock = new GroupClock(host.loops().clock());
+        clock = liveness.clock();
         node = new Node(core, front, NodeLimits.DEFAULT, clock, new Output());
+        sleep = new Sleep(parts, liveness, ticker, core, node);
         VotingRight.Start start = new VotingRight.Start(config, host.memberId(),
                 new EntryId(recovered.storage().initialState().hardState().term(),
                         recovered.storage().lastIndex()),
@@ -181,7 +187,7 @@ final class RunningNode<R> {
                 new ApplyAnswers<>(parts, votingGroup, node, proposer, lost),
                 parts.timeline());
         applies = new LazyApplies(parts.laziness(), host.memberId(), applier);
-        inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, stopped::get);
+        inbox = new Inbox(parts, node, votingGroup, forwarded, lost, applier, sleep, stopped::get);
         LongPredicate isFull = peer -> introductions.disks().isFull(config.group(), peer);
         handOver = new HandOver(parts, node, isFull);
         applyLag = new ApplyLag(standing, ticker, handOver, introductions.pace()::keepsUp);
@@ -191,7 +197,7 @@ final class RunningNode<R> {
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
         reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
-        firstElection = new FirstElection(config, host.memberId(), host.network()::isConnected,
+        firstElection = new FirstElection(config, host.memberId(), sleep::runsOn,
                 FirstElection.Core.of(node));
         membership = new Membership(parts, node, ticker,
                 peer -> host.network().isConnected(peer)
@@ -213,13 +219,13 @@ final class RunningNode<R> {
      */
     static <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine, HostParts host,
             GroupRecovery.LogWriter marks,
-            Introductions introductions) throws IOException {
+            Introductions introductions, Liveness liveness) throws IOException {
         GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
         Snapshots snapshots = new Snapshots(config, host, peers, machine);
         GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
                 marks).recover(snapshots);
         RunningNode<R> started = new RunningNode<>(config, host, machine, recovered, snapshots,
-                peers, introductions);
+                peers, introductions, liveness);
         LOGGER.log(started.parts.standing().level(Level.INFO, "group started"),
                 "group started group={0} member={1} applied={2} last={3}",
                 config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
@@ -245,7 +251,7 @@ final class RunningNode<R> {
 
     CompletableFuture<Boolean> whenAllKnow(int version) {
         CompletableFuture<Boolean> known = versions.await(version);
-        parts.host().nodeLoop().execute(versions::look);
+        parts.nodeLoop().execute(versions::look);
         if (stopped.get()) {
             versions.stop();
         }
@@ -371,6 +377,7 @@ final class RunningNode<R> {
     private void begin() {
         parts.standing().add(parts.host().instruments().observer(parts.config().group()));
         votingGroup.votingRight().checkAnswers();
+        sleep.start();
         ticker.start();
         node.start();
         lookForFirstElection(0);
@@ -380,7 +387,6 @@ final class RunningNode<R> {
         long leader = parts.standing().leader();
         outbox.tick();
         applies.flush();
-        node.tick();
         lookForFirstElection(now);
         rounds.tick(now, leader);
         reads.tick(now);
@@ -394,6 +400,20 @@ final class RunningNode<R> {
         membership.look();
         proposer.expire(now);
         versions.look();
+        sleep.tick(votingGroup.votingRight().votes(), isIdle());
+    }
+
+    /** Whether nothing in {@link #ticked} waits for a later tick. */
+    private boolean isIdle() {
+        return proposer.commands().count() == 0 && proposer.changes().count() == 0
+                && reads.count() == 0 && transfers.isIdle() && handOver.isIdle()
+                && !parts.standing().lags() && log.isIdle() && fullDisks.isIdle()
+                && membership.isIdle()
+                && versions.isIdle();
+    }
+
+    private void wake() {
+        sleep.wake();
     }
 
     /** Any thread. */
@@ -414,7 +434,7 @@ final class RunningNode<R> {
 
     private void lookForFirstElection(long now) {
         if (votingGroup.votingRight().votes()) {
-            firstElection.look(now, parts.standing().leader(), parts.standing().confState());
+            firstElection.look(now, sleep.likelyLeader(), parts.standing().confState());
         }
     }
 
@@ -610,6 +630,7 @@ final class RunningNode<R> {
     }
 
     private void answerAll(Optional<Throwable> failure) {
+        sleep.stop();
         proposer.stop();
         rounds.stop();
         reads.stop();

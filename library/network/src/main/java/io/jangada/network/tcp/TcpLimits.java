@@ -83,7 +83,7 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
      * dead peer.
      */
     public static final TcpLimits DEFAULTS = new TcpLimits(64 << 20,
-            new Queue(1 << 14, 64L << 20, 1 << 10), 256, new Snapshots(256 << 10, 8, 4, 4, 0),
+            new Queue(1 << 14, 64L << 20, 1 << 15), 256, new Snapshots(256 << 10, 8, 4, 4, 0),
             new Times(2_000, 5_000, 5_000, 20, 1_000, 30_000));
 
     private static final int FRAME_BYTES_MAX = 256 << 20;

@@ -108,6 +108,11 @@ public record GroupParts(GroupConfig config, HostParts host, GroupStorage storag
                 : 0;
     }
 
+    /** Wakes the group, for work that needs ticks but has not come through {@link #nodeLoop}. Any thread. */
+    public void wake() {
+        nodeLoop.execute(() -> {});
+    }
+
     /** Sends a message to a peer; a snapshot with its file. */
     public void send(Message message) {
         timeline.sent(message);

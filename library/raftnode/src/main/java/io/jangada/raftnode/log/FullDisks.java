@@ -6,6 +6,7 @@ import io.jangada.raft.LocalEvent;
 import io.jangada.raftnode.gossip.PeerDisks;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.HandOver;
+import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.membership.Standing;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,8 @@ public final class FullDisks {
     private final Runnable changed;
     /** The members that get no entries. */
     private Set<Long> spared = Set.of();
+    /** The membership in which the core heard of them. It forgets a member that leaves, even if that one returns at once. */
+    private @Nullable Electorate sparedIn;
 
     /**
      * For one group.
@@ -111,10 +114,11 @@ public final class FullDisks {
                 || parts.host().network().isConnected(member);
     }
 
-    /*
-     * Repeated at each tick, because the core drops this information when the member becomes the
-     * leader.
-     */
+    /** Whether no decision depends on the connections, which this class only checks at ticks. */
+    public boolean isIdle() {
+        return standing.leader() != parts.memberId() || standing.refusal().isEmpty();
+    }
+
     private void spare(Set<Long> now) {
         for (long peer : spared) {
             if (!now.contains(peer)) {
@@ -122,8 +126,11 @@ public final class FullDisks {
             }
         }
         for (long peer : now) {
-            core.accept(new LocalEvent.PeerFull(peer, true));
+            if (!spared.contains(peer) || !standing.electorate().equals(sparedIn)) {
+                core.accept(new LocalEvent.PeerFull(peer, true));
+            }
         }
         spared = now;
+        sparedIn = standing.electorate();
     }
 }

@@ -8,9 +8,15 @@ import java.util.function.Consumer;
 /**
  * A group's access to a loop that all groups share. If a task throws, this group stops, and the
  * loop continues. After the group has stopped, its tasks are dropped. Thread-safe: immutable.
+ *
+ * @param beforeTask runs on the loop before each task
  */
-public record GuardedLoop(Executor loop, BooleanSupplier stopped,
-        Consumer<Exception> failed) implements Executor {
+public record GuardedLoop(Executor loop, BooleanSupplier stopped, Consumer<Exception> failed,
+        Runnable beforeTask) implements Executor {
+    public GuardedLoop(Executor loop, BooleanSupplier stopped, Consumer<Exception> failed) {
+        this(loop, stopped, failed, () -> {});
+    }
+
     @Override
     public void execute(Runnable task) {
         loop.execute(() -> runGuarded(task));
@@ -21,6 +27,7 @@ public record GuardedLoop(Executor loop, BooleanSupplier stopped,
             return;
         }
         try {
+            beforeTask.run();
             task.run();
         } catch (RuntimeException unexpected) {
             // The group stops on this member, and its data stays.

@@ -114,11 +114,17 @@ public final class ThreadEventLoop implements EventLoop {
     @Override
     public void schedule(Runnable task, long delayNanos) {
         Timer timer = new Timer(clock.nanos() + delayNanos, task);
-        execute(() -> {
-            timer.sequence = timerCount++;
-            timers.add(timer);
-            timersChanged = true;
-        });
+        if (inLoop()) {
+            add(timer); // Behind a long queue, the timer would be late.
+        } else {
+            execute(() -> add(timer));
+        }
+    }
+
+    private void add(Timer timer) {
+        timer.sequence = timerCount++;
+        timers.add(timer);
+        timersChanged = true;
     }
 
     @Override
@@ -215,7 +221,9 @@ public final class ThreadEventLoop implements EventLoop {
 
     private boolean runDue() {
         boolean worked = false;
-        while (!timers.isEmpty() && timers.peek().dueNanos - clock.nanos() <= 0) {
+        long firstNew = timerCount; // A timer that sets itself again must not keep out the tasks.
+        while (!timers.isEmpty() && timers.peek().sequence < firstNew
+                && timers.peek().dueNanos - clock.nanos() <= 0) {
             Timer timer = timers.remove();
             if (!closed) {
                 worked = true;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
-/** Counts a group's ticks. Belongs to the node loop, except {@link #now}. */
+/** Counts a group's ticks. The count stands still while the group sleeps. Belongs to the node loop, except {@link #now}. */
 public final class Ticker {
     private final EventLoop timer;
     private final Clock clock;
@@ -15,6 +15,7 @@ public final class Ticker {
     private final long tickNanos;
     private final LongConsumer ticked;
     private long nextNanos;
+    private boolean isAsleep;
     /** Written by the node loop, read by any thread. */
     private volatile long now;
 
@@ -48,6 +49,21 @@ public final class Ticker {
         schedule(tickNanos);
     }
 
+    /** Makes the current tick the last one until {@link #wake}. */
+    public void sleep() {
+        isAsleep = true;
+    }
+
+    /** Continues at the next multiple of the tick. So the groups that wake tick together, and their messages share packets. */
+    public void wake() {
+        if (isAsleep) {
+            isAsleep = false;
+            long nowNanos = clock.nanos();
+            nextNanos = nowNanos + tickNanos - Math.floorMod(nowNanos, tickNanos);
+            schedule(nextNanos - nowNanos);
+        }
+    }
+
     private void schedule(long delayNanos) {
         timer.schedule(() -> loop.execute(this::tick), delayNanos);
     }
@@ -56,6 +72,9 @@ public final class Ticker {
         long tick = now + 1;
         now = tick;
         ticked.accept(tick);
+        if (isAsleep) {
+            return;
+        }
         /*
          * After a pause (a stopped process, a suspended machine), the clock continues from now and
          * skips the missed ticks. If they all came at once, this member would campaign before it

@@ -26,6 +26,11 @@ public final class KnownVersions {
         return waiting.computeIfAbsent(version, ignored -> new GuardedFuture<>()).copy();
     }
 
+    /** Whether nobody waits. */
+    public boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
     public void look() {
         if (!waiting.isEmpty()) {
             int known = lowest.getAsInt();

@@ -17,6 +17,7 @@ import io.jangada.raftnode.apply.LostProposals;
 import io.jangada.raftnode.entries.Envelope;
 import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.leadership.FirstElection;
+import io.jangada.raftnode.liveness.Sleep;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.recovery.VotingGroup;
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class Inbox {
     private final Forwarded forwarded;
     private final LostProposals lost;
     private final EntryApplier<?> applier;
+    private final Sleep sleep;
     private final BooleanSupplier stopped;
 
     /**
@@ -46,19 +48,21 @@ public final class Inbox {
      */
     public Inbox(GroupParts parts, Node node, VotingGroup votingGroup, Forwarded forwarded,
             LostProposals lost,
-            EntryApplier<?> applier, BooleanSupplier stopped) {
+            EntryApplier<?> applier, Sleep sleep, BooleanSupplier stopped) {
         this.parts = parts;
         this.node = node;
         this.votingGroup = votingGroup;
         this.forwarded = forwarded;
         this.lost = lost;
         this.applier = applier;
+        this.sleep = sleep;
         this.stopped = stopped;
     }
 
     /** Takes a message from a peer. Returns false if it is dropped. */
     public boolean receive(Message message) {
         parts.timeline().received(message);
+        sleep.received(message);
         if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
                 && parts.host().writer().waitingBytes() > WAITING_BYTES_MAX) {
             // A leader's window limits only its own group. The leader sends the entries again.

@@ -221,6 +221,7 @@ public final class LocalReads {
         }
         Waiting added = new Waiting(this, permit, ticker.now() + timeoutTicks);
         waiting.add(added);
+        parts.wake();
         applier.await(index, added);
     }
 

@@ -47,6 +47,7 @@ public sealed interface PeerMessage {
                 new Kind<>(7, V1, Removed.class, Removed::read),
                 new Kind<>(8, V2, Question.class, Question::read),
                 new Kind<>(9, V2, Answer.class, Answer::read),
+                new Kind<>(10, V3, HostHeartbeat.class, HostHeartbeat::read),
                 new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
                 new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read)));
 
@@ -207,6 +208,29 @@ public sealed interface PeerMessage {
         private static ProposalsRefused read(FieldReader in) {
             return new ProposalsRefused(in.int64(), RefusalReason.of(in.int8()),
                     in.list(SEQUENCES_MAX, in::int64));
+        }
+    }
+
+    /**
+     * The sender is alive. This message stands for the heartbeats of all groups that the two hosts share.
+     *
+     * @param intervalNanos how often the sender sends and expects this message
+     * @param isStalled whether the sender holds back changes, because it does not hear the receiver
+     * @param copy how far the sender has copied the receiver's table
+     * @param changes of the sender's table
+     */
+    record HostHeartbeat(long intervalNanos, boolean isStalled, TablePosition copy,
+            RowChanges changes) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(intervalNanos).flag(isStalled);
+            copy.write(out);
+            changes.write(out);
+        }
+
+        private static HostHeartbeat read(FieldReader in) {
+            return new HostHeartbeat(in.int64(), in.flag(), TablePosition.read(in),
+                    RowChanges.read(in));
         }
     }
 

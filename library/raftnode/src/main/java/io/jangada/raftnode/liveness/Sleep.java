@@ -1,0 +1,220 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.liveness;
+
+import io.jangada.raft.BasicStatus;
+import io.jangada.raft.RawNode;
+import io.jangada.raft.RoleName;
+import io.jangada.raft.model.Message;
+import io.jangada.raft.node.Node;
+import io.jangada.raft.tracker.Progress;
+import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.loops.Ticker;
+import io.jangada.raftnode.protocol.internal.Row;
+import java.util.Map;
+
+/**
+ * Decides at each tick whether this member of a group may stop ticking (ADR 24). The member must have no open work, and must have applied
+ * its whole log. The rest depends on its role:
+ *
+ * <pre>
+ * a leader          a majority follows it, and each peer that runs the group follows it and has its whole log
+ * a follower        its leader's host is alive, and says that it leads in this term
+ * without a leader  no peer runs the group
+ * </pre>
+ *
+ * <p>Each task of the group wakes it, and so does each change of a peer's {@link Row}. Safety does not depend on this class. To the core,
+ * sleep is only a slow clock, and leases do not count ticks.
+ *
+ * <p>Belongs to the node loop, unless a method says otherwise.
+ */
+public final class Sleep {
+    private final GroupParts parts;
+    private final Liveness liveness;
+    private final Ticker ticker;
+    private final RawNode core;
+    private final Node node;
+    private final OwnRows rows;
+    /** The ticks that the core has counted since the last message of its leader. */
+    private long unheardTicks;
+    /** The time of the first tick after that message. */
+    private long heardNanos;
+    /** The ticks on a follower's election timer. */
+    private long timerTicks;
+    /** Set by the network's threads, cleared at each tick. */
+    private volatile boolean hasHeardLeader;
+
+    public Sleep(GroupParts parts, Liveness liveness, Ticker ticker, RawNode core, Node node) {
+        this.parts = parts;
+        this.liveness = liveness;
+        this.ticker = ticker;
+        this.core = core;
+        this.node = node;
+        rows = new OwnRows(parts, liveness);
+    }
+
+    public void start() {
+        liveness.add(parts.config().group(), this);
+        if (liveness.isOn()) {
+            rows.tell(Row.WAITS);
+        }
+    }
+
+    public void stop() {
+        liveness.remove(parts.config().group(), this);
+        rows.withdraw();
+    }
+
+    /** Notes a message for the core. Any thread. */
+    public void received(Message message) {
+        if (!hasHeardLeader && (message instanceof Message.AppendRequest
+                || message instanceof Message.Heartbeat)) {
+            hasHeardLeader = true;
+        }
+    }
+
+    /**
+     * Puts the group to sleep, or gives the core a tick.
+     *
+     * @param votes whether this member has the right to vote
+     * @param isIdle whether no part of the group outside the core waits for ticks
+     */
+    public void tick(boolean votes, boolean isIdle) {
+        if (!liveness.isOn()) {
+            node.tick();
+            return;
+        }
+        noteHeard();
+        BasicStatus status = core.basicStatus();
+        Row own = ownRow(status, votes);
+        rows.tell(own);
+        if (isIdle && isSettled(status) && peersAllowSleep(own, status)) {
+            ticker.sleep();
+            parts.standing().asleep(true);
+        } else {
+            tickCore();
+        }
+    }
+
+    private void noteHeard() {
+        if (hasHeardLeader) {
+            hasHeardLeader = false;
+            unheardTicks = 0;
+            timerTicks = 0;
+            heardNanos = parts.host().loops().clock().nanos();
+        }
+    }
+
+    private Row ownRow(BasicStatus status, boolean votes) {
+        if (status.softState().role() == RoleName.LEADER) {
+            return Row.leads(core.term());
+        }
+        // The leader sleeps without knowing whether its last commit index has arrived.
+        boolean missesCommit = status.hardState().commit() < status.last().index()
+                && unheardTicks > parts.config().heartbeatTicks();
+        return votes && isLeaderAlive() && !missesCommit ? Row.follows(core.term()) : Row.WAITS;
+    }
+
+    private boolean isLeaderAlive() {
+        return row(core.leader()).equals(Row.leads(core.term()));
+    }
+
+    private static boolean isSettled(BasicStatus status) {
+        return status.applied() == status.last().index() && status.transferTarget() == 0;
+    }
+
+    private boolean peersAllowSleep(Row own, BasicStatus status) {
+        return switch (own.state()) {
+            case LEADS -> allFollow(status.last().index());
+            case FOLLOWS -> true;
+            case WAITS, ABSENT -> core.leader() == 0 && !parts.standing().isMajority(this::isSelf)
+                    && rows.recipients().stream().allMatch(peer -> row(peer).isAbsent());
+        };
+    }
+
+    private boolean allFollow(long lastIndex) {
+        Row follows = Row.follows(core.term());
+        for (long peer : rows.members()) {
+            if (isPresent(peer) && !row(peer).equals(follows)) {
+                return false;
+            }
+        }
+        for (Map.Entry<Long, Progress> member : core.status().progress().entrySet()) {
+            if (isPresent(member.getKey()) && member.getValue().match() < lastIndex) {
+                return false;
+            }
+        }
+        return parts.standing().isMajority(this::isPresent);
+    }
+
+    /*
+     * A follower may be awake while its leader sleeps. The host's heartbeat then stands for the leader's. The core gets a heartbeat that
+     * commits nothing and confirms no read, so it only restarts the election timer.
+     */
+    private void tickCore() {
+        unheardTicks++;
+        timerTicks++;
+        if (timerTicks > parts.config().electionTimeoutTicks() / 2 && isLeaderAlive()) {
+            timerTicks = 1;
+            node.step(new Message.Heartbeat(core.leader(), parts.memberId(), core.term(), 0, 0));
+        }
+        node.tick();
+    }
+
+    /** Lets the group tick again, if it sleeps. */
+    public void wake() {
+        if (parts.standing().isAsleep()) {
+            parts.standing().asleep(false);
+            ticker.wake();
+        }
+    }
+
+    void rowChanged(long peer) {
+        wake();
+        rows.peerChanged(peer);
+        if (peer == core.leader() && row(peer).isAbsent()) {
+            parts.nodeLoop().execute(() -> countSilence(peer));
+        }
+    }
+
+    /* Gives the core the ticks that it has slept through since its leader fell silent. Otherwise the election would take a timeout longer. */
+    private void countSilence(long leader) {
+        noteHeard();
+        long silentNanos = Math.min(liveness.silentNanos(leader),
+                parts.host().loops().clock().nanos() - heardNanos);
+        long silentTicks = Math.min(silentNanos / parts.config().tick().toNanos(),
+                parts.config().electionTimeoutTicks() - 1);
+        for (; timerTicks < silentTicks && core.leader() == leader; timerTicks++) {
+            core.tick();
+        }
+    }
+
+    /** Whether {@code peer} is connected and, as far as this host can know, runs the group. */
+    public boolean runsOn(long peer) {
+        return (!liveness.isOn() || isPresent(peer)) && parts.host().network().isConnected(peer);
+    }
+
+    /** The leader that the core knows, or else a peer that says that it leads; 0 if there is none. */
+    public long likelyLeader() {
+        if (parts.standing().leader() != 0) {
+            return parts.standing().leader();
+        }
+        for (long peer : rows.recipients()) {
+            if (row(peer).state() == Row.State.LEADS) {
+                return peer;
+            }
+        }
+        return 0;
+    }
+
+    private boolean isPresent(long member) {
+        return isSelf(member) || !row(member).isAbsent();
+    }
+
+    private boolean isSelf(long member) {
+        return member == parts.memberId();
+    }
+
+    private Row row(long peer) {
+        return liveness.row(peer, parts.config().group());
+    }
+}
