@@ -175,7 +175,8 @@ final class RunningNode<R> {
                 limit -> introductions.clocks().isOwnAhead(parts, limit),
                 machine instanceof SessionStateMachine<?> sessions
                         ? sessions.idleMax()
-                        : Duration.ZERO);
+                        : Duration.ZERO,
+                host.instruments().levels());
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
                 || (machine instanceof SessionStateMachine<?> && !machine.isPersistent());
         outbox = new Outbox(parts, introductions.pace()::isLazy);

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.sessions;
 
+import io.jangada.raftnode.loops.LogLevels;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -15,6 +16,7 @@ public final class SessionClock {
 
     private final long group;
     private final long member;
+    private final LogLevels levels;
     private final Predicate<Duration> isAheadBy;
     /** Half of the idle time that expires a session; zero if the group has no sessions. */
     private final Duration limit;
@@ -26,7 +28,9 @@ public final class SessionClock {
      * @param isAheadBy whether this member's clock is ahead of most other members' by more than a duration
      * @param idleMax the idle time after which a session expires; zero if the group has no sessions
      */
-    public SessionClock(long group, long member, Predicate<Duration> isAheadBy, Duration idleMax) {
+    public SessionClock(long group, long member, Predicate<Duration> isAheadBy, Duration idleMax,
+            LogLevels levels) {
+        this.levels = levels;
         this.group = group;
         this.member = member;
         this.isAheadBy = isAheadBy;
@@ -39,14 +43,16 @@ public final class SessionClock {
         boolean isFarAhead = !limit.isZero() && isAheadBy.test(limit);
         if (isFarAhead != wasFarAhead.get() && wasFarAhead.compareAndSet(!isFarAhead, isFarAhead)) {
             if (isFarAhead) {
-                LOGGER.log(Level.ERROR, "this member's clock is ahead of the others' by more than "
-                        + limit
-                        + ", which would expire their sessions; its own sessions are refused"
-                        + " until the clock is set group=" + group + " member="
-                        + Long.toHexString(member));
+                LOGGER.log(levels.of(Level.ERROR, "clock is ahead", group),
+                        "this member's clock is ahead of the others' by more than "
+                                + limit
+                                + ", which would expire their sessions; its own sessions are refused"
+                                + " until the clock is set group=" + group + " member="
+                                + Long.toHexString(member));
             } else {
-                LOGGER.log(Level.INFO, "this member's clock is right again group=" + group
-                        + " member=" + Long.toHexString(member));
+                LOGGER.log(levels.of(Level.INFO, "clock is right again", group),
+                        "this member's clock is right again group=" + group
+                                + " member=" + Long.toHexString(member));
             }
         }
         return isFarAhead;

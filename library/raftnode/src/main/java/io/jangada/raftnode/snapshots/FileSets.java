@@ -151,6 +151,23 @@ final class FileSets {
         return path;
     }
 
+    /** Tries whether the disk has hard links. A restore needs them, and by then the member can no longer ask for a stream. */
+    boolean canLink() throws IOException {
+        Path directory = newPath();
+        try {
+            disk.createDirectories(directory);
+            disk.create(directory.resolve("file")).close();
+            disk.link(directory.resolve("file"), directory.resolve("link"));
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOGGER.log(Level.WARNING, "no hard links, so the snapshot comes as a stream: {0}",
+                    e.toString());
+            return false;
+        } finally {
+            delete(directory);
+        }
+    }
+
     /** A set that only serves another member must leave room for this member's log. */
     void checkRoomForLog() throws IOException {
         long freeBytes = disk.freeBytes(root);

@@ -71,7 +71,8 @@ final class IncomingSnapshots {
 
     private Receiver begin(SnapshotOffer offer) throws IOException {
         var snapshot = offer.header().snapshot();
-        if (sets != null && MemberAddresses.attachment(snapshot.data()).equals(Manifest.OFFERED)) {
+        if (sets != null && MemberAddresses.attachment(snapshot.data()).equals(Manifest.OFFERED)
+                && sets.canLink()) {
             return new FilesReceiver(sets, new AppliedState(snapshot.id(), snapshot.confState()),
                     offer.totalBytes());
         }
