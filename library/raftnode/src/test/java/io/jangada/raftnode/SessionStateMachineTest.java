@@ -27,7 +27,8 @@ class SessionStateMachineTest {
             new SessionLimits(3, 1_000, IDLE));
     private long index = 1;
 
-    static SessionStateMachine<Integer> machine(Journal journal, SessionLimits limits) {
+    static SessionStateMachine<Integer> machine(StateMachine<Integer> journal,
+            SessionLimits limits) {
         return new SessionStateMachine<>(journal, new ResultCodec<>() {
             @Override
             public Bytes encode(Integer result) {

@@ -79,6 +79,23 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void deletingAGroupLeavesNoneOfItsFiles() throws IOException {
+        SnapshotStore store = open();
+        SnapshotFile other = write(store, 2, ID, state(1));
+        store.hold(write(store, 1, ID, state(1)));
+        disk.flipBit(write(store, 1, new EntryId(2, 11), state(1)).path(), 30, 0);
+        assertThat(store.newest(1).orElseThrow().id()).isEqualTo(ID);
+        SnapshotWriter begun = store.begin(1, new EntryId(2, 12), MEMBERS, 0);
+
+        store.deleteGroup(1);
+
+        assertThatThrownBy(begun::commit).isInstanceOf(IOException.class);
+        assertThat(store.newest(1)).isEmpty();
+        assertThat(disk.afterCrash().list(DIRECTORY)).map(DIRECTORY::resolve)
+                .containsExactly(other.path());
+    }
+
+    @Test
     void onlyTheOpeningListsTheDirectory() throws IOException {
         write(open(), 1, ID, state(1));
         SnapshotStore store = open();
