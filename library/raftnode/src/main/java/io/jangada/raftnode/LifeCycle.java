@@ -5,48 +5,56 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.PeerAddress;
-import io.jangada.raft.StorageAppend;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
-import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.liveness.Liveness;
+import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.membership.Generations;
 import io.jangada.raftnode.placement.Placement;
-import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Starts and discards the groups of a host. {@link RaftHost} describes the methods that it forwards to this class. Thread-safe. */
+/**
+ * Creates, starts, stops and destroys the groups of a host. {@link RaftHost} describes the methods that it forwards to this class. The log
+ * alone tells what a group that does not run has become, so a call acts alike before and after a restart.
+ *
+ * <p>Thread-safe: a lock for each group.
+ */
 final class LifeCycle {
+    private static final Logger LOGGER = System.getLogger(RaftHost.class.getName());
+    /** How long a call waits for the last tasks of a stopped group. */
+    private static final long REST_SECONDS = 10;
+
     private final HostParts parts;
-    private final EventLoop walLoop;
     private final Introductions introductions;
     private final Placement placement;
     private final Liveness liveness;
     private final Map<Long, RunningNode<?>> groups;
-    private final BooleanSupplier closing;
     private final Setting setting;
-    /** The groups of which the log has records, and that were not started since. */
-    private final Set<Long> found = ConcurrentHashMap.newKeySet();
-    /** The groups that were started, successfully or not, and not discarded since. */
-    private final Set<Long> begun = ConcurrentHashMap.newKeySet();
-    /** The groups that were discarded, and not started since. */
-    private final Set<Long> discarded = ConcurrentHashMap.newKeySet();
+    private final GroupData data;
+    private final GroupLocks locks = new GroupLocks();
+    /** The groups for which the log may still buffer records: they have run, or a call has failed. */
+    private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
 
     /**
      * The facts about the host against which a start checks its group.
@@ -57,52 +65,148 @@ final class LifeCycle {
     record Setting(int recordBytesMax, boolean logIsLost, boolean ownsNetwork,
             Supplier<List<HostPort>> bound) {}
 
+    private interface Change<T> {
+        T make() throws IOException;
+    }
+
     /** Only this class changes {@code groups}, the host's started groups. */
     LifeCycle(HostParts parts, EventLoop walLoop, Introductions introductions, Liveness liveness,
             Placement placement,
             Map<Long, RunningNode<?>> groups, BooleanSupplier closing, Setting setting) {
         this.parts = parts;
-        this.walLoop = walLoop;
         this.introductions = introductions;
         this.placement = placement;
         this.liveness = liveness;
         this.groups = groups;
-        this.closing = closing;
         this.setting = setting;
+        data = new GroupData(parts, walLoop, introductions, closing);
     }
 
     /** Finds the stored groups. Called once, before the network starts. */
-    void open(Wal wal) throws IOException {
+    void open(Wal wal) {
         for (StoredGroup group : wal.groups()) {
-            found.add(group.group());
-            if (group.lastIndex() > 0) { // Otherwise it was discarded, or has never heard of its members.
+            if (group.lastIndex() > 0) {
                 parts.peers().expect(group.group());
+            }
+            if (Tombstone.of(group) != Tombstone.NONE
+                    || Generations.range(group.hardState().term()) > 0) {
+                parts.peers().becomeShared();
+            }
+        }
+        for (StoredGroup group : wal.groups()) {
+            try {
+                data.maybeFinishDestroying(group.group());
+            } catch (IOException failed) { // The other groups can run nevertheless.
+                LOGGER.log(Level.WARNING,
+                        "files of a destroyed group not deleted group=" + group.group(), failed);
             }
         }
     }
 
-    /** Handles a peer's refusal to connect, which says that this member was removed. */
-    void refusedBy(long peer) {
-        /*
-         * The peer's refusal applies to the groups that have the peer. If this host has only one group, it always applies: the peer
-         * may have joined after this member's removal.
-         */
-        groups.values().stream().filter(
-                node -> begun.size() + discarded.size() == 1
-                        || node.votingGroup().parts().members().contains(peer))
-                .forEach(node -> node.removedBy(peer));
+    List<HostedGroup> list() {
+        data.checkOpen();
+        return parts.writer().stored().stream()
+                .filter(stored -> stored.lastIndex() > 0 || runs(stored.group()))
+                .map(this::describe).toList();
+    }
+
+    private HostedGroup describe(StoredGroup stored) {
+        long group = stored.group();
+        RunningNode<?> node = groups.get(group);
+        List<Member> members = node == null
+                ? parts.peers().storedMembers(group, stored.mark().confState())
+                : parts.peers().withAddresses(node.roster().isEmpty()
+                        ? node.votingGroup().parts().config().members()
+                        : node.roster());
+        return new HostedGroup(group, Generations.of(stored.hardState().term()), members,
+                runs(group));
+    }
+
+    boolean create(GroupConfig config, int generation, @Nullable StateSnapshot state)
+            throws IOException {
+        ConfigChecks.check(config, parts, setting.recordBytesMax());
+        long group = config.group();
+        if (state != null && config.start() != GroupStart.NEW) {
+            throw new IllegalArgumentException("group " + group
+                    + " gets a first state, which needs GroupStart.NEW, not " + config.start());
+        }
+        EntryId first = state == null
+                ? Generations.emptyStart(generation)
+                : Generations.stateStart(generation);
+        return locked(group, () -> {
+            StoredGroup stored = data.stored(group);
+            if (hasReached(stored, generation) || (runs(group) && stored.lastIndex() == 0)) {
+                return false;
+            }
+            settle(group);
+            if (hasReached(stored, generation)) { // By the records that the log still buffered.
+                return false;
+            }
+            makeRoom(stored);
+            lookForLoss(config, false);
+            saveAddresses(config);
+            data.begin(config, first, state);
+            if (config.start() == GroupStart.NEW) {
+                parts.peers().expect(group);
+            }
+            return true;
+        });
+    }
+
+    private static boolean hasReached(StoredGroup stored, int generation) {
+        return !stored.hardState().isEmpty()
+                && Generations.of(stored.hardState().term()) >= generation;
+    }
+
+    /** Removes the remains of an earlier generation that has no log here. */
+    private void makeRoom(StoredGroup stored) throws IOException {
+        if (stored.lastIndex() > 0) {
+            throw new IllegalArgumentException(
+                    "this host has generation " + Generations.of(stored.hardState().term())
+                            + " of group " + stored.group() + ": destroy it first");
+        }
+        if (!stored.hardState().isEmpty()) {
+            data.destroy(stored.group());
+        }
     }
 
     <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
-        checkOpen();
+        data.checkOpen();
         ConfigChecks.check(config, parts, setting.recordBytesMax());
-        if (!begun.add(config.group())) {
-            throw new IllegalArgumentException("group " + config.group()
-                    + " was started here before; if it has stopped, or its start has failed, it"
-                    + " starts again once the host is opened anew, or is discarded, where other"
-                    + " members have all of it");
-        }
-        lookForLoss(config);
+        return locked(config.group(), () -> {
+            settle(config.group());
+            return launch(config, machine);
+        });
+    }
+
+    <R> RunningNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        requireNonNull(export, "export");
+        requireNonNull(config, "config");
+        requireNonNull(machine, "machine");
+        data.checkOpen();
+        ConfigChecks.check(config, parts, setting.recordBytesMax());
+        long group = config.group();
+        return locked(group, () -> {
+            if (!runs(group)) {
+                settle(group);
+            }
+            if (runs(group) || hasReached(data.stored(group), 0)) {
+                throw new IllegalArgumentException(
+                        "group " + group + " has begun on this host: call"
+                                + " start to continue it, or use an empty directory");
+            }
+            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
+            data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
+            return launch(config, machine);
+        });
+    }
+
+    private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        long group = config.group();
+        saveAddresses(config);
+        prepareLog(config);
         if (setting.ownsNetwork()) {
             ConfigChecks.compareAddresses(config, parts.memberId(), setting.bound().get());
         }
@@ -111,63 +215,38 @@ final class LifeCycle {
                 parts.network().addPeer(new PeerAddress(member.id(), member.addresses()));
             }
         }
-        found.remove(config.group());
         RunningNode<R> node = RunningNode.start(config, machine, parts,
-                (resets, mark, hardState) -> writeNow(config.group(), resets, mark, hardState),
+                (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
                 introductions, liveness);
         placement.add(node.seat());
-        groups.put(config.group(), node);
-        if (closing.getAsBoolean()) { // The closing thread may have missed this group.
+        groups.put(group, node);
+        if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();
         }
-        checkOpen();
+        data.checkOpen();
         return node;
     }
 
-    <R> RunningNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
-            throws IOException {
-        requireNonNull(export, "export");
-        requireNonNull(config, "config");
-        requireNonNull(machine, "machine");
-        checkOpen();
-        ConfigChecks.check(config, parts, setting.recordBytesMax());
-        long group = config.group();
-        if (found.contains(group) || !begun.add(group)) {
-            throw new IllegalArgumentException("group " + group + " has begun on this host: call"
-                    + " start to continue it, or use an empty directory");
+    /* The addresses come before the log, so that every listed group has them. */
+    private void saveAddresses(GroupConfig config) {
+        if (parts.peers().book().putAll(config.members())) {
+            parts.peers().book().save();
         }
-        try {
-            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
-            HardState hardState = new HardState(first.id().term(), 0, first.index());
-            writeNow(group, false, first, hardState);
-            found.add(group);
-        } finally {
-            begun.remove(group);
-        }
-        return start(config, machine);
     }
 
-    void discard(long group) throws IOException {
-        checkOpen();
-        RunningNode<?> node = groups.get(group);
-        if (node != null && !node.hasEnded()) {
-            throw new IllegalArgumentException("group " + group + " runs: stop it first");
+    /** Replaces a tombstone: a new group becomes the next generation, and any other member returns as one that has lost data. */
+    private void prepareLog(GroupConfig config) throws IOException {
+        StoredGroup stored = data.stored(config.group());
+        Tombstone tombstone = Tombstone.of(stored);
+        if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW) {
+            EntryId first = Generations.emptyStart(Generations.of(stored.hardState().term()) + 1);
+            introductions.forgetGroup(config.group()); // A failed attempt to join has recorded a loss.
+            data.begin(config, first, null);
+            return;
         }
-        begun.add(group);
-        found.remove(group);
-        groups.remove(group);
-        introductions.removeGroup(group);
-        parts.peers().discarded(group);
-        onWalLoop(group, () -> parts.writer().discard(group));
-        Snapshots.deleteAll(parts, group);
-        found.add(group);
-        discarded.add(group);
-        begun.remove(group);
-    }
-
-    private void checkOpen() {
-        if (closing.getAsBoolean()) {
-            throw OpenHost.closed(parts.memberId());
+        lookForLoss(config, tombstone != Tombstone.NONE);
+        if (tombstone != Tombstone.NONE) {
+            data.revive(config.group());
         }
     }
 
@@ -175,46 +254,95 @@ final class LifeCycle {
      * Records a loss if the directory was used before and its log is gone: deleted, or damaged and set aside. Without that record, the
      * next start would find the new, empty log and take the group for a new one.
      */
-    private void lookForLoss(GroupConfig config) throws IOException {
-        boolean isDiscarded = discarded.remove(config.group());
-        if (setting.logIsLost() || isDiscarded) {
-            parts.losses().add(config.group());
+    private void lookForLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
+        long group = config.group();
+        boolean isUnknown = data.stored(group).hardState().isEmpty();
+        if (wasGivenUp || (setting.logIsLost() && isUnknown)) {
+            parts.losses().add(group);
         }
-        boolean isGone = parts.losses().has(config.group())
-                && (isDiscarded || !found.contains(config.group()));
-        if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(config.group())) {
-            walLoop.executeAndWait(() -> {}); // Waits until the record of the loss is durable.
+        boolean isGone = parts.losses().has(group) && (wasGivenUp || isUnknown);
+        if (isGone && config.members().size() == 1 && !parts.peers().hadOthers(group)) {
+            data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(parts.memberId())
-                    + " has run before, but its log is gone, and group " + config.group()
+                    + " has run before, but its log is gone, and group " + group
                     + " has no other member to repair it: restore the member's directories, or"
                     + " begin with empty ones");
         }
     }
 
-    private void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
-            throws IOException {
-        StorageAppend append = new StorageAppend(hardState, List.of(), Snapshot.EMPTY, List.of(),
-                null);
-        onWalLoop(group, () -> {
-            parts.writer().writeNow(group, resets, mark, append);
+    CompletableFuture<Void> stop(long group) {
+        RunningNode<?> node = groups.get(group);
+        if (node == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return GuardedFuture.of(node.stop().thenCompose(ignored -> node.released()));
+    }
+
+    void discard(long group) throws IOException {
+        locked(group, () -> {
+            settle(group);
+            data.discard(group);
             return true;
         });
     }
 
-    private <T> T onWalLoop(long group, Callable<T> change) throws IOException {
-        FutureTask<T> writing = new FutureTask<>(change);
-        walLoop.executeAndWait(writing);
-        if (!writing.isDone()) {
-            checkOpen();
-            throw new InterruptedIOException("interrupted while group " + group + " was written");
+    void destroy(long group) throws IOException {
+        locked(group, () -> {
+            settle(group);
+            data.destroy(group);
+            return true;
+        });
+    }
+
+    private <T> T locked(long group, Change<T> change) throws IOException {
+        locks.lock(group);
+        try {
+            data.checkOpen();
+            return change.make();
+        } catch (IOException failed) {
+            unsettled.add(group);
+            throw failed;
+        } finally {
+            locks.unlock(group);
         }
-        if (writing.state() == Future.State.FAILED) {
-            switch (writing.exceptionNow()) {
-                case IOException failed -> throw failed;
-                case RuntimeException failed -> throw failed;
-                case Throwable failed -> throw new IllegalStateException(failed);
-            }
+    }
+
+    private boolean runs(long group) {
+        RunningNode<?> node = groups.get(group);
+        return node != null && !node.status().stopped();
+    }
+
+    /** Ends all that an earlier start or call has left under way. Afterwards only the caller changes the group's data. */
+    private void settle(long group) throws IOException {
+        if (runs(group)) {
+            throw new IllegalArgumentException(
+                    "group " + group + " was started here before, and runs: stop it first");
         }
-        return writing.resultNow();
+        RunningNode<?> stopped = groups.get(group);
+        if (stopped != null) {
+            awaitRest(group);
+            stopped.votingGroup().parts().peers().close();
+            unsettled.add(group);
+            groups.remove(group);
+            introductions.removeGroup(group);
+        }
+        if (unsettled.contains(group)) {
+            data.release(group);
+            unsettled.remove(group);
+        }
+        data.maybeFinishDestroying(group);
+    }
+
+    private void awaitRest(long group) throws IOException {
+        try {
+            stop(group).get(REST_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while group " + group + " stopped");
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("group " + group
+                    + " has stopped, but its state machine or a snapshot is still busy after "
+                    + REST_SECONDS + " s: wait for RaftHost.stop, and repeat the call", e);
+        }
     }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +59,6 @@ public final class Membership {
     private final BooleanSupplier stopped;
     /** The call in progress, or null. Node loop. */
     private @Nullable MembershipCall current;
-    /** Whether a peer has reported that this member was removed. Node loop. */
-    private boolean removed;
 
     /**
      * Without a call in progress.
@@ -149,7 +148,7 @@ public final class Membership {
      * Removes a member. Only the leader removes a voter. If the leader itself is to be removed, it
      * first hands over leadership, and then asks its successor. Stop the removed member afterwards.
      * It can return as a new member with another ID and empty directories or, if its host has other
-     * groups, after {@link RaftHost#discard}.
+     * groups, after {@link RaftHost#destroy}.
      *
      * <p>A voter first becomes a learner. It leaves once it learns that its removal is committed,
      * for which a quorum of the remaining voters suffices. Their logs have the demotion before the
@@ -200,6 +199,54 @@ public final class Membership {
                 joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, dead),
                         single(ConfChangeType.ADD_NODE, member.id())), List.of(member)),
                 settled(), removal(dead), settled()));
+    }
+
+    /**
+     * Moves a voter to another host, on which you have started the group with {@link GroupStart#JOIN}. The new member catches up as a
+     * learner, takes the vote of {@code from} in one joint change, and {@code from} is removed. A leader that moves hands over first. Only
+     * the leader takes this call. Afterwards, stop and {@linkplain RaftHost#destroy destroy} the group on the old host.
+     *
+     * <p>After an unknown result or a passing refusal, repeat the call on the current leader. It continues with the step that is missing,
+     * and is done at once if none is.
+     *
+     * <p>If both members vote, the call is refused, unless they are the only voters: a group's only voter moves through that state.
+     *
+     * @param within the time in which the new member must catch up; otherwise it stays a learner
+     * @throws IllegalArgumentException if both are the same member
+     */
+    public CompletableFuture<ChangeResult> move(long from, Member to, Duration within) {
+        if (from == to.id()) {
+            throw new IllegalArgumentException(
+                    "member " + Long.toHexString(from) + " cannot move to itself");
+        }
+        Predicate<MembershipView> oldVotes = view -> view.config().isVoter(from);
+        Predicate<MembershipView> newWaits = view -> !view.config().isVoter(to.id());
+        ConfChangeSingle promotion = single(ConfChangeType.ADD_NODE, to.id());
+        Step swap = joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, from), promotion),
+                List.of(to));
+        return begin(List.of(onLeader(), settled(),
+                MembershipSteps.check(view -> unlessMovable(view, from, to.id())),
+                MembershipSteps.when(newWaits, learnerFirst(to)),
+                MembershipSteps.when(newWaits, caughtUp(to.id(), within)),
+                quorumKept(voters -> voters.without(from).with(to.id())),
+                // The only voter needs a second one to hand over to.
+                MembershipSteps.when(newWaits.and(view -> view.config().incoming().size() == 1),
+                        joint(List.of(promotion), List.of(to))),
+                settled(),
+                MembershipSteps.when(view -> from == view.member(), quorumKept(voters -> voters)),
+                MembershipSteps.when(view -> from == view.member(),
+                        new MembershipSteps.HandedOver(this::handOver)),
+                MembershipSteps.when(oldVotes.or(newWaits), swap), settled(),
+                MembershipSteps.when(view -> view.isMember(from), removal(from)), settled()));
+    }
+
+    private static Optional<ChangeResult> unlessMovable(MembershipView view, long from, long to) {
+        if (!view.config().isVoter(to)) {
+            return unlessMember(view, from);
+        }
+        return view.config().isVoter(from) && view.config().incoming().size() > 2
+                ? refusal(view, ChangeRefusal.ALREADY_THERE, to)
+                : Optional.empty();
     }
 
     /**
@@ -345,7 +392,7 @@ public final class Membership {
     private void look(MembershipCall call) {
         CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(core -> {
             if (call.look(new MembershipView(parts.memberId(), core, counts,
-                    removed, ticker.now()))) {
+                    parts.standing().isRemoved(), ticker.now()))) {
                 look(call);
             }
         });
@@ -369,12 +416,6 @@ public final class Membership {
     /** Whether no call is in progress, so that this part needs no ticks. Node loop. */
     boolean isIdle() {
         return current == null || current.isOver();
-    }
-
-    /** Records that a peer has reported this member as removed. */
-    void removed() {
-        removed = true;
-        look();
     }
 
     /** Ends the call in progress, because the group stops. */

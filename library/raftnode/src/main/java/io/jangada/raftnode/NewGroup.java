@@ -5,7 +5,9 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.internal.LogTail;
+import io.jangada.raftnode.membership.Generations;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,20 +55,30 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, HostParts host) {
         machine.restore(tail.base(), exported);
         tail.applyTo(machine, config);
         SnapshotMark first = new SnapshotMark(
-                new EntryId(tail.last().term(),
+                new EntryId(Generations.inFirstRange(tail.last().term()),
                         tail.last().index() + host.random().nextLong(GAP_MIN, GAP_MAX)),
                 ConfState.ofVoters(List.of(host.memberId())));
         host.snapshots().deleteBefore(config.group(), Long.MAX_VALUE); // Left by an interrupted attempt.
-        try (StateSnapshot state = machine.snapshot();
-                SnapshotWriter out = host.snapshots().begin(config.group(), first.id(),
-                        first.confState(), 0)) {
+        try (StateSnapshot state = machine.snapshot()) {
+            write(host.snapshots(), config.group(), first, state);
+        }
+        LOGGER.log(
+                host.instruments().levels().of(Level.INFO, "group begins from an export",
+                        config.group()),
+                "group begins from an export group=" + config.group()
+                        + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup="
+                        + head.group()
+                        + " oldLast=" + tail.last()
+                        + " index=" + first.index());
+        return first;
+    }
+
+    /** Writes {@code state} as the durable snapshot at {@code first}. */
+    static void write(SnapshotStore store, long group, SnapshotMark first, StateSnapshot state)
+            throws IOException {
+        try (SnapshotWriter out = store.begin(group, first.id(), first.confState(), 0)) {
             state.writeTo(out);
             out.commit();
         }
-        LOGGER.log(Level.INFO, "group begins from an export group=" + config.group()
-                + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup=" + head.group()
-                + " oldLast=" + tail.last()
-                + " index=" + first.index());
-        return first;
     }
 }

@@ -317,14 +317,17 @@ final class OpenHost {
                 placement,
                 groups);
         private final PeerRecovery recovery = introductions.recovery();
+        private final RemovalNotices removals = new RemovalNotices(parts, groups);
 
         @Override
-        public boolean receive(long group, Message message) {
+        public boolean receive(long group, Message sent) {
             RunningNode<?> node = groups.get(group);
             if (node == null) {
-                unknownGroups.heard(group, message.from());
+                unknownGroups.heard(group, sent.from());
+                return false;
             }
-            return node != null && (!recovery.admits(node.votingGroup(), message)
+            Message message = node.votingGroup().parts().fence().incoming(sent);
+            return message != null && (!recovery.admits(node.votingGroup(), message)
                     || node.inbox().receive(message));
         }
 
@@ -366,11 +369,12 @@ final class OpenHost {
 
         @Override
         public void removedBy(long peer) {
-            lifeCycle.refusedBy(peer);
+            removals.refusedBy(peer);
         }
 
         @Override
         public void note(long from, Bytes note, Consumer<Bytes> reply) {
+            removals.heard(from);
             PeerMessage.decode(note).ifPresent(
                     message -> handler.handle(from, message,
                             answer -> reply.accept(answer.encode())));

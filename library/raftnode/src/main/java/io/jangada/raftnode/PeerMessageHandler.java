@@ -41,7 +41,8 @@ final class PeerMessageHandler {
             case PeerMessage.ProposalsRefused refusal ->
                 group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
             case PeerMessage.Removed removal ->
-                group(removal.group()).ifPresent(node -> node.removedBy(from));
+                group(removal.group())
+                        .ifPresent(node -> RemovalNotices.receive(node, from, removal));
             case PeerMessage.LeaderOffer offer -> placement.receive(from, offer, reply);
             case PeerMessage.LeaderAnswer answer -> placement.receive(from, answer);
             case PeerMessage.Question question -> questions.receive(from, question, reply);

@@ -57,11 +57,11 @@ public final class RaftHost implements AutoCloseable {
      * Starts a group: recovers it from the disk, or begins or joins it. Blocks while it reads the disk. On a host that is only
      * {@linkplain RaftHostBuilder#prepare prepared}, this method returns at once, and {@link #open} starts the group.
      *
-     * <p>You can start each group once, and again after {@link #discard}. To restart a group that has stopped or failed to start, open
-     * a new host.
+     * <p>You can start a group again after it has stopped or failed, and after a failed start. Give it a new state machine, as after a
+     * restart of the process. The call waits up to 10 s for the last call of the old state machine.
      *
      * @throws IOException if the disk fails, or its files do not fit together
-     * @throws IllegalArgumentException if the group has been started, even if that failed, or does not have this member, or a
+     * @throws IllegalArgumentException if the group runs, or does not have this member, or a
      *     proposal that it allows would not fit into a record of the log
      * @throws IllegalStateException if the host is closed, now or meanwhile
      */
@@ -93,6 +93,70 @@ public final class RaftHost implements AutoCloseable {
             throws IOException {
         return new RaftNode<>(
                 Deferred.of(opening.host().get().lifeCycle().startFrom(export, config, machine)));
+    }
+
+    /**
+     * The groups that run here or have a log here, in the order of their numbers. A member that joins has a log once its first snapshot has
+     * arrived. Blocks while it reads the disk.
+     *
+     * @throws IllegalStateException if the host is closed
+     */
+    public List<HostedGroup> groups() {
+        return opening.host().get().lifeCycle().list();
+    }
+
+    /**
+     * Stores a new, empty group of the given generation, for {@link #start}. You need this call only to use a number again on hosts of
+     * which not all have {@linkplain #destroy destroyed} the generation before. With {@link GroupStart#JOIN}, the member ignores all earlier
+     * generations. Otherwise like {@link #create(GroupConfig, int, StateSnapshot)}.
+     */
+    public boolean create(GroupConfig config, int generation) throws IOException {
+        return opening.host().get().lifeCycle().create(requireNonNull(config, "config"), generation,
+                null);
+    }
+
+    /**
+     * Stores a new group that begins with {@code state}; {@link #start} then restores that state. Each member either makes this call with
+     * the same members, generation and state, or only starts the group with {@link GroupStart#JOIN} and gets the state from the leader.
+     *
+     * <p>Blocks until the group is durable. You can repeat the call after a crash or a failure. To split a shard, call it while the
+     * parent's state machine applies the command.
+     *
+     * @param config has the number, the first voters, and {@link GroupStart#NEW}
+     * @param generation 0 for a number that is new, otherwise higher than all its earlier generations; at most 20,000
+     * @param state the caller closes it afterwards. The host calls neither {@link StateSnapshot#at} nor {@link StateSnapshot#persist}
+     * @return false if nothing was stored, because this host has or had this generation or a later one, or is joining the group
+     * @throws IOException if the disk or {@code state} fails
+     * @throws IllegalArgumentException if this host still has an earlier generation, and as {@link #start} does for {@code config}
+     * @throws IllegalStateException if the host is closed
+     */
+    public boolean create(GroupConfig config, int generation, StateSnapshot state)
+            throws IOException {
+        return opening.host().get().lifeCycle().create(requireNonNull(config, "config"), generation,
+                requireNonNull(state, "state"));
+    }
+
+    /**
+     * Stops a group by its number: see {@link RaftNode#stop}. Does nothing if the group is not started. Any thread.
+     */
+    public CompletableFuture<Void> stop(long group) {
+        return opening.host().get().lifeCycle().stop(group);
+    }
+
+    /**
+     * Deletes the log entries, snapshots and addresses of a stopped group on this host. Only a tombstone with the term and the vote stays.
+     * Delete the state machine's own storage afterwards. Blocks until the change is durable. After a crash, the group is either whole or
+     * destroyed. Idempotent.
+     *
+     * <p>A later start with {@link GroupStart#NEW} begins the next generation: an empty group that ignores the old one's members and
+     * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.
+     *
+     * @throws IllegalArgumentException if the group runs
+     * @throws IllegalStateException if the host is closed
+     * @throws IOException if the disk fails or is full, or the group is still busy after 10 s: see {@link #stop}
+     */
+    public void destroy(long group) throws IOException {
+        opening.host().get().lifeCycle().destroy(group);
     }
 
     /**

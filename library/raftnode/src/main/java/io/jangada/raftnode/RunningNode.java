@@ -48,6 +48,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedLoop;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Ticker;
+import io.jangada.raftnode.membership.Fence;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.KnownVersions;
 import io.jangada.raftnode.membership.Standing;
@@ -139,6 +140,8 @@ final class RunningNode<R> {
                 recovered.storage().initialState().hardState().term(), applied.index(),
                 applied.confState(), host.instruments().levels());
         parts = new GroupParts(config, host, recovered.storage(), snapshots, peers, standing,
+                new Fence(config.group(), recovered.storage().initialState().hardState().term(),
+                        standing),
                 new Timeline(host.instruments().tracing(), host.memberId(), host.loops().clock()),
                 new Laziness(() -> lazinessChanged(introductions)),
                 new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail,
@@ -555,8 +558,8 @@ final class RunningNode<R> {
     /** Records that {@code peer} has reported this member as removed; any thread. */
     void removedBy(long peer) {
         parts.nodeLoop().execute(() -> {
-            membership.removed();
             parts.standing().removedBy(peer);
+            membership.look();
         });
     }
 
@@ -579,11 +582,6 @@ final class RunningNode<R> {
     /** Whether the group has stopped, or is stopping; any thread. */
     boolean isStopped() {
         return stopped.get();
-    }
-
-    /** Whether the group has completely stopped; any thread. */
-    boolean hasEnded() {
-        return ended.isDone();
     }
 
     /** Stops the group because of {@code failure}; any thread. */

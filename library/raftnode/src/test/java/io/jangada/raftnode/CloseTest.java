@@ -20,6 +20,6 @@ class CloseTest {
 
         cluster.result(host.closeAsync());
 
-        assertThat(cluster.disk(1).exists(Path.of("/member/peers/1.peers"))).isTrue();
+        assertThat(cluster.disk(1).exists(Path.of("/member/peers/host.peers"))).isTrue();
     }
 }

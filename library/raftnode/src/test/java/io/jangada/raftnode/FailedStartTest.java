@@ -3,7 +3,6 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.io.IOException;
@@ -42,9 +41,9 @@ class FailedStartTest {
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> cluster.startGroup(host, 1, GroupStart.NEW, locked))
                 .withMessage("locked");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> cluster.startGroup(host, 1, GroupStart.NEW, new Journal()))
-                .withMessageContaining("opened anew");
+        Journal again = cluster.startGroup(host, 1, GroupStart.NEW, new Journal()).journal();
+        cluster.await(() -> again.lines().equals(LINES), "the second attempt has all");
+
         cluster.result(host.closeAsync());
 
         cluster.start(1, GroupStart.NEW);

@@ -2,7 +2,6 @@
 package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.ConfState;
@@ -142,9 +141,6 @@ class RejoinTest {
         RaftHost host = cluster.running(stopped).host();
         cluster.result(cluster.node(stopped).stop());
         propose(cluster, "second", 5);
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> cluster.startGroup(stopped, 1, GroupStart.NEW))
-                .withMessageContaining("discarded");
 
         host.discard(1);
         cluster.running.put(stopped, cluster.startGroup(stopped, 1, GroupStart.JOIN));

@@ -68,7 +68,7 @@ public final class Introductions {
         versions = new PeerVersions(version, last);
         clocks = new PeerClocks(host.loops().clock(), last);
         skips = new PeerSkips(groups.values(), last);
-        removals = new PeerRemovals(host, groups.values());
+        removals = new PeerRemovals(host, groups);
         pace = new PeerPace(groups.values(), host.loops().clock(), last);
     }
 
@@ -89,6 +89,11 @@ public final class Introductions {
     public void removeGroup(long group) {
         groups.remove(group);
         recovery.removeGroup(group);
+    }
+
+    /** Forgets a destroyed group. Any thread. */
+    public void forgetGroup(long group) {
+        host.losses().remove(group, () -> {});
     }
 
     private void tick() {

@@ -4,7 +4,6 @@ package io.jangada.raftnode.gossip;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +21,9 @@ final class PeerRemovals {
     private static final int WAIT_TICKS = 5;
 
     private final HostParts host;
-    private final Collection<GossipGroup> groups;
+    private final Map<Long, GossipGroup> groups;
 
-    PeerRemovals(HostParts host, Collection<GossipGroup> groups) {
+    PeerRemovals(HostParts host, Map<Long, GossipGroup> groups) {
         this.host = host;
         this.groups = groups;
     }
@@ -36,53 +35,39 @@ final class PeerRemovals {
      * @param logs by group, the peer's term and commit index
      */
     void check(long peer, int knownTicks, Map<Long, EntryId> logs, Consumer<PeerMessage> reply) {
-        if (knownTicks < WAIT_TICKS || !hasAnswered(peer) || !ownLogsReach(logs)) {
+        if (knownTicks < WAIT_TICKS) {
             return;
         }
-        Map<Long, CompletableFuture<Boolean>> removals = new TreeMap<>();
-        for (GossipGroup group : groups) {
-            EntryId log = logs.get(group.id());
-            if (log != null && !group.parts().members().contains(peer)) {
-                removals.put(group.id(), log.index() > 0
-                        ? group.wasRemoved().apply(peer)
-                        : CompletableFuture.completedFuture(false));
+        new TreeMap<>(logs).forEach((id, log) -> {
+            GossipGroup group = groups.get(id);
+            if (group != null && !group.parts().members().contains(peer)
+                    && canJudge(group, peer, log)) {
+                CompletableFuture<?> unusedEnd = group.wasRemoved().apply(peer)
+                        .thenAccept(isRemoved -> {
+                            if (isRemoved) {
+                                host.nodeLoop().execute(() -> tell(peer, group, reply));
+                            }
+                        });
             }
-        }
-        if (!removals.isEmpty()) {
-            CompletableFuture<?> unusedEnd = CompletableFuture
-                    .allOf(removals.values().toArray(CompletableFuture<?>[]::new))
-                    .thenRun(() -> host.nodeLoop().execute(() -> tell(peer, removals, reply)));
-        }
-    }
-
-    /* Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. */
-    private boolean hasAnswered(long peer) {
-        return groups.stream().allMatch(group -> group.voting().votingRight().hasAnswerOf(peer));
+        });
     }
 
     /*
-     * A removed member gets no more entries. So if the peer is ahead, this member lags or has begun alone on an empty directory. It then
-     * cannot tell who was removed.
+     * Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. And a removed member
+     * gets no more entries. So if the peer is ahead, this member lags or has begun alone, and cannot tell who was removed.
      */
-    private boolean ownLogsReach(Map<Long, EntryId> logs) {
-        return groups.stream()
-                .allMatch(group -> logs.getOrDefault(group.id(), EntryId.ZERO).index() <= group
-                        .parts().storage().lastIndex());
+    private static boolean canJudge(GossipGroup group, long peer, EntryId log) {
+        return log.index() > 0 && group.parts().fence().isOwn(log.term())
+                && group.voting().votingRight().hasAnswerOf(peer)
+                && log.index() <= group.parts().storage().lastIndex();
     }
 
-    /* A peer that has left all groups needs no message: the network refuses its connections, and gives the removal as the reason. */
-    private void tell(long peer, Map<Long, CompletableFuture<Boolean>> removals,
-            Consumer<PeerMessage> reply) {
-        boolean isGone = removals.values().stream().allMatch(CompletableFuture::join)
-                && groups.stream().noneMatch(group -> group.parts().members().contains(peer));
-        if (isGone) {
-            host.peers().partFrom(peer);
-            return;
+    /* The message comes first: a refusal names no group, so a peer with several groups may doubt it. */
+    private void tell(long peer, GossipGroup group, Consumer<PeerMessage> reply) {
+        if (!group.parts().members().contains(peer)) {
+            reply.accept(new PeerMessage.Removed(group.id(),
+                    group.parts().standing().electorate().index()));
+            host.peers().maybeRefuse(peer);
         }
-        removals.forEach((group, isRemoved) -> {
-            if (isRemoved.join()) {
-                reply.accept(new PeerMessage.Removed(group));
-            }
-        });
     }
 }

@@ -44,11 +44,13 @@ final class Rivals {
         } else if (parts.standing().leader() == parts.memberId()
                 && group.votingRight().hasAnswerOf(leader) && warned.add(group.id())) {
             parts.standing().heardRival();
-            LOGGER.log(Level.ERROR, "there are two groups of this number, and each acknowledges"
-                    + " writes: member {1} leads one alone, and member {2} leads members that have"
-                    + " begun it anew. Stop those whose writes are to be given up, empty their"
-                    + " directories, start them with GroupStart.JOIN, and let the leader add them"
-                    + " group={0}", group.id(), Long.toHexString(parts.memberId()),
+            LOGGER.log(parts.standing().level(Level.ERROR, "there are two groups of one number"),
+                    "there are two groups of this number, and each acknowledges"
+                            + " writes: member {1} leads one alone, and member {2} leads members that have"
+                            + " begun it anew. Stop those whose writes are to be given up, empty their"
+                            + " directories, start them with GroupStart.JOIN, and let the leader add them"
+                            + " group={0}",
+                    group.id(), Long.toHexString(parts.memberId()),
                     Long.toHexString(leader));
         }
     }

@@ -10,6 +10,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.membership.Fence;
 import io.jangada.raftnode.membership.GroupPeers;
 import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.snapshots.Snapshots;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  * @param snapshots the group's snapshots
  * @param peers the members' addresses
  * @param standing this member's leader, role and membership in the group
+ * @param fence keeps out the messages of other generations
  * @param timeline the steps of the latest requests
  * @param laziness whether this member may learn of commits late
  * @param nodeLoop the host's node loop; drops tasks after the group has stopped
@@ -37,7 +39,7 @@ import java.util.function.Consumer;
  */
 public record GroupParts(GroupConfig config, HostParts host, GroupStorage storage,
         Snapshots snapshots,
-        GroupPeers peers, Standing standing, Timeline timeline, Laziness laziness,
+        GroupPeers peers, Standing standing, Fence fence, Timeline timeline, Laziness laziness,
         Executor nodeLoop,
         ApplyLoop applyLoop,
         Consumer<Throwable> failed) {
@@ -119,7 +121,7 @@ public record GroupParts(GroupConfig config, HostParts host, GroupStorage storag
         if (message instanceof Message.InstallSnapshot install) {
             snapshots.send(install);
         } else {
-            host.network().send(config.group(), message);
+            host.network().send(config.group(), fence.outgoing(message));
         }
     }
 }

@@ -106,6 +106,11 @@ public final class WalWriter {
         return wal.group(group);
     }
 
+    /** What the log durably has of each group, in ascending order. Any thread. */
+    public List<StoredGroup> stored() {
+        return wal.groups();
+    }
+
     /** The limit of the closed segments. Any thread. */
     public long closedBytesMax() {
         return closedBytesMax;
@@ -224,20 +229,19 @@ public final class WalWriter {
     }
 
     /**
-     * Removes all data of {@code group} from the log, except its term and vote. WAL loop.
+     * Makes all records of a stopped group durable, forgets its client, and deletes the segments that no group needs. WAL loop.
      *
-     * @return the term and vote
      * @throws IOException if the log or the disk fails, or if earlier appends wait for room on
      *     the disk
      */
-    public HardState discard(long group) throws IOException {
-        drain(); // Earlier appends of the group must not follow the removal.
-        if (!waiting.isEmpty()) {
+    public void release(long group) throws IOException {
+        forceNeeded = true;
+        drain();
+        if (full) {
             throw new DiskFullException("the log waits for room");
         }
-        HardState promised = wal.discard(group);
         clients.keySet().removeIf(client -> client.group() == group);
-        return promised;
+        purge();
     }
 
     /** Closes the log, without forcing it. WAL loop. */

@@ -20,6 +20,7 @@ import io.jangada.raftnode.group.GroupParts;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.host.LogMemory;
 import io.jangada.raftnode.host.Turns;
+import io.jangada.raftnode.membership.Generations;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotFile;
@@ -144,6 +145,7 @@ public final class GroupRecovery {
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
         }
+        checkGeneration(applied);
         if (applied.index() > lastIndex) {
             beginAnew(applied, "group " + config.group() + ": the state machine has applied "
                     + applied.last() + ", but the log ends at index "
@@ -170,6 +172,16 @@ public final class GroupRecovery {
         }
         if (owesMark && !mayQueue) {
             rewrite(false, mark);
+        }
+    }
+
+    private void checkGeneration(AppliedState held) throws IOException {
+        int range = Generations.range(held.last().term());
+        if (held.index() > 0 && range < Generations.range(hardState.term())) {
+            throw new IOException("group " + config.group() + " is in "
+                    + Generations.describe(Generations.range(hardState.term()))
+                    + ", but the state machine has the state of " + Generations.describe(range)
+                    + ": delete that state");
         }
     }
 
@@ -206,13 +218,14 @@ public final class GroupRecovery {
                 && newest.get().id().index() > held.index()) {
             return restore(newest.get());
         }
-        if (mark.index() > held.index() && !mark.id().equals(GroupParts.BOOTSTRAP)) {
+        checkGeneration(held);
+        if (mark.index() > held.index() && !Generations.isEmptyStart(mark.id())) {
             beginAnew(held, "group " + config.group() + ": the log begins after "
                     + mark.id() + ", but the state machine has applied " + held.last()
                     + " and no intact snapshot file reaches that far; set aside as damaged: "
                     + snapshots.broken());
         }
-        if (!mark.id().equals(GroupParts.BOOTSTRAP)) {
+        if (!Generations.isEmptyStart(mark.id())) {
             return held;
         }
         AppliedState first = new AppliedState(mark.id(), mark.confState());
@@ -260,9 +273,10 @@ public final class GroupRecovery {
         if (held.index() > 0) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else {
-            rewrite(true, config.start() == GroupStart.NEW
-                    ? new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers())
-                    : SnapshotMark.NONE);
+            rewrite(true,
+                    config.start() == GroupStart.NEW && Generations.range(hardState.term()) == 0
+                            ? new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers())
+                            : SnapshotMark.NONE);
         }
     }
 

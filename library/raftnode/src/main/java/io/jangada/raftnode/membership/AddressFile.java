@@ -18,7 +18,11 @@ import java.util.zip.CRC32C;
  * A file that keeps the addresses of a group's members over a restart, because the log no longer
  * has the changes that brought them. It has {@link MemberAddresses} and a CRC-32C. The addresses
  * are only hints: if the file is lost or damaged, the member uses those of its configuration.
- * An attachment tells whether this member is the group's only voter. Thread-safe: one lock, held while it writes. Callers may block.
+ * A group gets its file with the first
+ * change of its members. The file of the {@link AddressBook} has the same format.
+ *
+ * <p>An attachment tells whether this member is an only voter. Earlier releases wrote it into the group's file.
+ * Thread-safe: one lock, held while it writes. Callers may block.
  */
 public final class AddressFile {
     private static final Logger LOGGER = System.getLogger(AddressFile.class.getName());
@@ -40,6 +44,11 @@ public final class AddressFile {
         this.disk = disk;
         this.directory = directory;
         this.path = path;
+    }
+
+    /** The file of the {@link AddressBook}. */
+    static AddressFile ofHost(Disk disk, Path directory) {
+        return new AddressFile(disk, directory, directory.resolve("host" + SUFFIX));
     }
 
     /** The directory of these files, for a host that keeps its snapshots in {@code snapshotDirectory}. */
@@ -102,14 +111,14 @@ public final class AddressFile {
 
     /**
      * Replaces the file durably. The supplier runs under the lock, so the newest addresses are
-     * written last.
+     * written last. Returns false after a failure, which it logs.
      */
-    public synchronized void write(Supplier<Bytes> addresses) {
+    public synchronized boolean write(Supplier<Bytes> addresses) {
         Bytes content = addresses.get();
         ByteBuffer all = ByteBuffer.allocate(content.size() + Integer.BYTES);
         content.copyTo(all);
         all.putInt(checksum(content.asByteBuffer())).flip();
-        Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
+        Path temporary = temporary();
         try {
             disk.createDirectories(directory);
             disk.delete(temporary);
@@ -119,9 +128,23 @@ public final class AddressFile {
             }
             disk.rename(temporary, path);
             disk.syncDirectory(directory);
+            return true;
         } catch (IOException e) {
             LOGGER.log(Level.WARNING, "addresses not written: " + path, e);
+            return false;
         }
+    }
+
+    /** Deletes the file durably, and what an interrupted write has left. */
+    synchronized void delete() throws IOException {
+        disk.createDirectories(directory);
+        disk.delete(temporary());
+        disk.delete(path);
+        disk.syncDirectory(directory);
+    }
+
+    private Path temporary() {
+        return path.resolveSibling(path.getFileName() + ".tmp");
     }
 
     private static int checksum(ByteBuffer content) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The addresses of a group's members. This class passes them on to the network. An address is a hint,
@@ -28,11 +29,10 @@ public final class GroupPeers {
     private final Map<Long, List<HostPort>> addresses = new ConcurrentSkipListMap<>();
     /** The members of the last applied configuration. */
     private Set<Long> present = Set.of();
-    /**
-     * Whether this member is the only voter, so that nobody could repair it. The file has this as
-     * an attachment. Written under the lock, read by any thread.
-     */
-    private volatile boolean isOnlyVoter;
+    /** Whether the group's file says that this member is the only voter, as earlier releases wrote it. */
+    private boolean hasOldAttachment;
+    private boolean isClosed;
+    private final AtomicBoolean isUnsaved = new AtomicBoolean();
 
     /**
      * Starts with the addresses of the address file and of the configuration. If both have a member, the
@@ -62,33 +62,42 @@ public final class GroupPeers {
         host.start(config.group(), present);
         addresses.keySet().removeIf(id -> !present.contains(id)
                 && config.members().stream().noneMatch(one -> one.id() == id));
-        addresses.forEach(this::tellNetwork);
-        isOnlyVoter = file.isOfOnlyVoter();
+        addresses.forEach(host::listensAt);
+        hasOldAttachment = file.isOfOnlyVoter();
         lookForVoters(confState);
     }
 
-    /** Writes the file if this member has become the only voter, or no longer is. */
+    /** Records whether this member is the only voter, so that nobody could repair it. */
     private void lookForVoters(ConfState confState) {
-        boolean isNow = !confState.isJoint() && host.isMember(confState.voters());
-        if (isNow != isOnlyVoter) {
-            isOnlyVoter = isNow;
+        if (host.voters(config.group(), confState)) {
+            background.execute(host.book()::save);
+        }
+        if (hasOldAttachment && !host.isOnlyVoter(confState)) {
+            hasOldAttachment = false;
             save();
         }
     }
 
-    private void tellNetwork(long id, List<HostPort> where) {
-        if (!where.isEmpty()) {
-            host.listensAt(id, where);
+    private void save() {
+        isUnsaved.set(true);
+        background.execute(this::saveNow);
+    }
+
+    private void saveNow() {
+        synchronized (file) {
+            if (isUnsaved.getAndSet(false)) {
+                host.book().save();
+                file.write(this::encode);
+            }
         }
     }
 
-    private void save() {
-        background.execute(() -> file.write(this::content));
-    }
-
-    private Bytes content() {
-        return MemberAddresses.encode(members(),
-                isOnlyVoter ? AddressFile.ONLY_VOTER : Bytes.EMPTY);
+    /** Finishes the writes of a stopped group. Its late tasks then leave the peers and the file to the next start. May block. */
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        saveNow();
     }
 
     /** The addresses of all members, for a joining member; any thread. */
@@ -145,14 +154,15 @@ public final class GroupPeers {
 
     private void learn(Member member) {
         addresses.put(member.id(), member.addresses());
-        tellNetwork(member.id(), member.addresses());
+        host.book().putAll(List.of(member));
+        host.listensAt(member.id(), member.addresses());
     }
 
     /* The removed members have had time to learn of their removal. A member that was added again stays. */
     private synchronized void forget(Set<Long> gone, Standing standing) {
         Set<Long> now = ids(standing.confState());
         for (long id : gone) {
-            if (!now.contains(id)) {
+            if (!isClosed && !now.contains(id)) {
                 addresses.remove(id);
                 host.leave(config.group(), id);
                 save();

@@ -13,6 +13,7 @@ import io.jangada.raftnode.membership.MembershipCall.Verdict;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,19 @@ public final class MembershipSteps {
     /** Ends the call if {@code check} returns a result. */
     public static Step check(Function<MembershipView, Optional<ChangeResult>> check) {
         return view -> check.apply(view).<Verdict>map(Verdict.End::new).orElse(NEXT);
+    }
+
+    /** Runs {@code step} to its end if {@code isNeeded} holds when its turn comes. */
+    public static Step when(Predicate<MembershipView> isNeeded, Step step) {
+        return new Step() {
+            private boolean hasBegun;
+
+            @Override
+            public Verdict look(MembershipView view) {
+                hasBegun = hasBegun || isNeeded.test(view);
+                return hasBegun ? step.look(view) : NEXT;
+            }
+        };
     }
 
     static Verdict.End refused(ChangeRefusal reason, MembershipView view, String explanation) {

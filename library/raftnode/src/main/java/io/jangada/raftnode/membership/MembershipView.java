@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
  * @param core the core's status
  * @param counts whether a peer is connected and has not lost data, so that its acknowledgements
  *     count
- * @param isRemoved whether a peer has reported that this member was removed
+ * @param isRemoved whether this member has learned of its removal
  * @param nowTick the current tick
  */
 public record MembershipView(long member, Status core, LongPredicate counts, boolean isRemoved,

@@ -130,7 +130,8 @@ public final class Inbox {
         Message.InstallSnapshot header = offer.header();
         boolean maySend = header.from() == from || parts.members().contains(from);
         if (stopped.getAsBoolean() || header.to() != parts.memberId() || !maySend
-                || votingGroup.votingRight().isOnItsOwn()) {
+                || votingGroup.votingRight().isOnItsOwn()
+                || parts.fence().incoming(header) == null) {
             return Optional.empty();
         }
         parts.timeline().received(header);

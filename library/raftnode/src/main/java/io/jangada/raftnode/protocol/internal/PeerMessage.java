@@ -234,15 +234,22 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The receiver was removed from {@code group}. The sender repeats this while the receiver reports a log of that group. */
-    record Removed(long group) implements PeerMessage {
+    /**
+     * The receiver was removed from {@code group}. The sender repeats this while the receiver reports a log of that group.
+     *
+     * @param index an index at which the receiver is no member; 0 before version 3
+     */
+    record Removed(long group, long index) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
             out.int64(group);
+            if (index != 0) {
+                out.int64(index);
+            }
         }
 
         private static Removed read(FieldReader in) {
-            return new Removed(in.int64());
+            return new Removed(in.int64(), in.hasMore() ? in.int64() : 0);
         }
     }
 

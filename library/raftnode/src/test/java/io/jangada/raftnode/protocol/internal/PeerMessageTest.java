@@ -46,10 +46,10 @@ class PeerMessageTest {
     private static final PeerMessage RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
-    private static final PeerMessage REMOVED = new PeerMessage.Removed(-7);
+    private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(introduction(true, true),
-            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), REMOVED,
+            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
 
