@@ -115,9 +115,10 @@ final class Exchange implements Pending {
     @Override
     public CallResult.Refused obstacle() {
         CallResult.Refused found = search.obstacle();
-        return found.explanation().isEmpty() && !unanswered.isEmpty()
+        String before = found.explanation().isEmpty() ? "" : "; " + found.explanation();
+        return found.reason() == Refusal.UNAVAILABLE && !unanswered.isEmpty()
                 ? new CallResult.Refused(Refusal.UNAVAILABLE,
-                        unanswered.getFirst().host() + " has not answered")
+                        unanswered.getFirst().host() + " has not answered" + before)
                 : found;
     }
 

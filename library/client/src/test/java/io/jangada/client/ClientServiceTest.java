@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.HostAddress;
 import io.jangada.client.internal.Operation;
+import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.client.service.ClientService;
 import io.jangada.network.FreePorts;
@@ -21,6 +22,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.ReadResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +124,28 @@ class ClientServiceTest {
 
         assertThat(greedy.reply()).asString().contains("memory for requests");
         assertThat(applied(hosts.client().call(1, ADD))).isOne();
+    }
+
+    @Test
+    void hostDropsAnswersThatAClientDoesNotRead() throws IOException {
+        var group = hosts.begin(1, 1).getFirst();
+        Bytes answer = Bytes.wrap(new byte[1 << 20]);
+        hosts.get(1).service().serve(group.node(), group.counter(), query -> answer);
+        applied(hosts.client().call(1, ADD));
+        long next = ((ReadResult.Ready) group.node().readIndex().join()).index() + 1;
+        RawClient deaf = raw().greet();
+        for (int i = 0; i < 40; i++) {
+            deaf.send(read(Consistency.atLeast(next), ADD));
+        }
+        deaf.send(read(Consistency.atLeast(0), ADD)).reply(); // The host now has all requests.
+
+        assertThat(applied(hosts.client().call(1, ADD))).isEqualTo(2);
+
+        int dropped = 0;
+        for (int i = 0; i < 40; i++) {
+            dropped += deaf.reply().outcome() instanceof Outcome.Failed ? 1 : 0;
+        }
+        assertThat(dropped).isPositive();
     }
 
     @Test

@@ -53,7 +53,7 @@ final class RawClient implements AutoCloseable {
     /** The next message; empty if the host has closed the connection. */
     Optional<ClientMessage> next() throws IOException {
         while (codec.inboundMessages().isEmpty()) {
-            byte[] buffer = new byte[4_096];
+            byte[] buffer = new byte[64 << 10];
             int count = socket.getInputStream().read(buffer);
             if (count < 0) {
                 return Optional.empty();
