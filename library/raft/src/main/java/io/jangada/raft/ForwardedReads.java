@@ -20,7 +20,7 @@ final class ForwardedReads {
     private record Asked(Bytes context, long tick, long committed) {}
 
     private final Raft raft;
-    private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+    private final ArrayDeque<Asked> asked = new ArrayDeque<>(0);
     private long tick;
 
     ForwardedReads(Raft raft) {

@@ -31,8 +31,8 @@ final class ReadOnly {
 
     private final Raft raft;
     private final LeaderTransfer transfer;
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final ArrayDeque<Pending> beforeFirstCommit = new ArrayDeque<>();
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>(0);
+    private final ArrayDeque<Pending> beforeFirstCommit = new ArrayDeque<>(0);
     private int renewals;
     private long released;
     private long[] echoIds = {};

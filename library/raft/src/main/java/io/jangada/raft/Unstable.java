@@ -160,6 +160,7 @@ final class Unstable {
             offsetInProgress = Math.min(offsetInProgress, from);
         }
         Invariant.check(from == offset + entries.size(), "gap in the unstable log", from, offset);
+        entries.ensureCapacity(entries.size() + added.size());
         for (int i = 0; i < added.size(); i++) { // addAll would first copy an immutable list.
             entries.add(added.get(i));
         }
@@ -170,6 +171,9 @@ final class Unstable {
         List<Entry> removed = entries.subList(from, to);
         bytes -= bytes(removed);
         removed.clear();
+        if (entries.isEmpty()) {
+            entries.trimToSize(); // An idle group must not keep the array of its largest burst.
+        }
     }
 
     private static long bytes(List<Entry> entries) {

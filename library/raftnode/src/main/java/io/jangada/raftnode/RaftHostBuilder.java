@@ -180,7 +180,7 @@ public final class RaftHostBuilder {
 
     /**
      * Whether groups remember when each step of their latest requests happened, for {@link RaftNode#traceEntry} and {@link
-     * RaftNode#traceRead}. That takes 2 MB for each group. Default: no.
+     * RaftNode#traceRead}. That takes up to 2 MB for each group. Default: no.
      */
     public RaftHostBuilder tracing(boolean value) {
         tracing = value;

@@ -147,7 +147,7 @@ class GarbageTest {
         assertThat(loops.runUntil(reached, Duration.ofSeconds(30))).isTrue();
     }
 
-    private static final class NoState implements MemoryState<Boolean> {
+    static final class NoState implements MemoryState<Boolean> {
         @Override
         public Boolean apply(Bytes command) {
             return true;

@@ -58,7 +58,7 @@ public final class LocalReads {
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     /** In the order of their deadlines. Node loop. */
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     /** When the newest confirmed read began. Written by the apply loop, read by any thread. */
     private volatile @Nullable Moment confirmed;
 

@@ -11,11 +11,12 @@ import io.jangada.raftnode.apply.AppliedIndex;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * may call {@link #read}; the rest belongs to the node loop.
  */
 public final class ReadRounds {
-    private static final int CHUNK = 256;
 
     /**
      * One read.
@@ -88,7 +88,7 @@ public final class ReadRounds {
     private final long run;
     private final int countMax;
     private final long retryTicks;
-    private final MpscUnboundedArrayQueue<Read> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
+    private final Queue<Read> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
     private final List<Round> confirmed = new ArrayList<>();
@@ -144,11 +144,17 @@ public final class ReadRounds {
             return;
         }
         if (round == null && !inbox.isEmpty()) {
-            List<Read> reads = new ArrayList<>();
-            inbox.drain(reads::add, inbox.size()); // Without a limit, JCTools takes only 4,096.
-            round = new Round(reads, ++rounds);
+            round = new Round(takeWaiting(), ++rounds);
             ask(round);
         }
+    }
+
+    private List<Read> takeWaiting() {
+        List<Read> reads = new ArrayList<>();
+        for (Read read = inbox.poll(); read != null; read = inbox.poll()) {
+            reads.add(read);
+        }
+        return reads;
     }
 
     private void ask(Round current) {
@@ -248,7 +254,7 @@ public final class ReadRounds {
 
     private void refuseAll(DropReason reason) {
         ReadResult refused = new ReadResult.Refused(reason, 0);
-        inbox.drain(read -> read.future().complete(refused), inbox.size());
+        takeWaiting().forEach(read -> read.future().complete(refused));
         if (round != null) {
             round.reads.forEach(read -> read.future().complete(refused));
             round = null;
