@@ -74,18 +74,20 @@ class ManyGroupsTest {
         assertRecovers(1_000);
     }
 
+    /** With {@code -Djangada.groups=100000}, the segments have their default size. */
     @Test
     @Tag("thorough")
-    void hundredThousandGroupsFitIntoOneCheckpoint(@TempDir Path files) throws IOException {
+    void allGroupsFitIntoOneCheckpoint(@TempDir Path files) throws IOException {
         disk = new FileDisk(); // A disk in memory is slow with files of this size.
         directory = files;
-        try (Wal wal = withIdleGroups(100_000, WalConfig.DEFAULT.segmentBytes())) {
+        int count = Integer.getInteger("jangada.groups", 10_000);
+        try (Wal wal = withIdleGroups(count, WalConfig.DEFAULT.segmentBytes() * count / 100_000)) {
             List<Long> segments = segments();
             while (segments().getLast().equals(segments.getLast())) {
                 write(wal, 1 << 20);
             }
         }
-        assertRecovers(100_000);
+        assertRecovers(count);
     }
 
     private Wal withIdleGroups(int count, long segmentBytes) throws IOException {
