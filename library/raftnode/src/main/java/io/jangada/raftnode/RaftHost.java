@@ -57,6 +57,10 @@ public final class RaftHost implements AutoCloseable {
      * Starts a group: recovers it from the disk, or begins or joins it. Blocks while it reads the disk. On a host that is only
      * {@linkplain RaftHostBuilder#prepare prepared}, this method returns at once, and {@link #open} starts the group.
      *
+     * <p>On a host with other groups, a new group of several members becomes durable shortly after this call, and before the member
+     * votes or acknowledges anything. So a loop of starts shares its forces. After a crash in between, start the group as new again. To
+     * wait until the group is durable, {@linkplain #create(GroupConfig, int) create} it first.
+     *
      * <p>You can start a group again after it has stopped or failed, and after a failed start. Give it a new state machine, as after a
      * restart of the process. The call waits up to 10 s for the last call of the old state machine.
      *

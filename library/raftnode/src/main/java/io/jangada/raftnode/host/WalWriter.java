@@ -16,6 +16,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,7 @@ public final class WalWriter {
     private volatile boolean low;
     /** All groups that use this log, with the last hard state of each. */
     private final Map<WalClient, HardState> clients = new LinkedHashMap<>();
+    private final Map<Long, WalClient> clientsByGroup = new HashMap<>();
     /** Written by the WAL loop, read by any thread. */
     private volatile @Nullable Exception failure;
     private long forceCount;
@@ -138,6 +140,7 @@ public final class WalWriter {
     public void serve(WalClient client) {
         loop.execute(() -> {
             clients.putIfAbsent(client, HardState.EMPTY);
+            clientsByGroup.put(client.group(), client);
             if (failure != null) {
                 client.failed(failure);
             } else if (low) {
@@ -240,7 +243,7 @@ public final class WalWriter {
         if (full) {
             throw new DiskFullException("the log waits for room");
         }
-        clients.keySet().removeIf(client -> client.group() == group);
+        clients.remove(clientsByGroup.remove(group));
         purge();
     }
 
