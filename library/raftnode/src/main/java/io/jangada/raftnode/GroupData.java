@@ -50,7 +50,8 @@ record GroupData(HostParts parts, EventLoop walLoop, Introductions introductions
         if (state != null) {
             NewGroup.write(parts.snapshots(), group, mark, state);
         }
-        writeNow(group, false, mark, new HardState(first.term(), 0, mark.index()));
+        // A reset reserves room, so that the mark and the hard state share a batch.
+        writeNow(group, true, mark, new HardState(first.term(), 0, mark.index()));
     }
 
     /** Lets a member that gave up its data join again. It has lost what it acknowledged, and must have recorded that before. */

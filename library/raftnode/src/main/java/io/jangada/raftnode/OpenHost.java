@@ -95,13 +95,13 @@ final class OpenHost {
             EventLoop walLoop, Wal wal, SnapshotStore snapshots, SlotFile record)
             throws IOException {
         this.transport = transport;
-        unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock());
         this.walLoop = walLoop;
         this.record = record;
         MemberFile member = new MemberFile(record,
                 new WalIdentity(from.clusterId(), from.memberId()),
                 from.random().nextLong(), walLoop, nodeLoop, this::fail);
         bursts = new LogBursts(from.memberId(), nodeLoop);
+        unknownGroups = new UnknownGroups(from.memberId(), from.loops().clock(), bursts);
         Instruments instruments = new Instruments(from.metrics(), from.loops().clock(),
                 from.tracing(), bursts);
         FileWork fileWork = new FileWork(from.loops().background());

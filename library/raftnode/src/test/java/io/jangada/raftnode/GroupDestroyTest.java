@@ -14,6 +14,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -205,6 +206,22 @@ class GroupDestroyTest {
 
         assertThat(hosts.host(1).groups()).extracting(HostedGroup::generation).containsExactly(1,
                 0);
+    }
+
+    @Test
+    void lateTasksOfTheGroupLeaveNoFile() throws IOException {
+        Hosts hosts = new Hosts(2);
+        hosts.begin(1, 1, 2);
+        RaftNode<Integer> leader = hosts.lead(1, 1);
+        hosts.cluster.stalls.backgroundBeginsAfter(Duration.ofSeconds(3));
+        hosts.done(leader.membership().update(member(1), Bytes.EMPTY));
+        hosts.done(leader.membership().remove(2));
+
+        hosts.destroy(1, 1);
+        hosts.pause();
+
+        assertThat(hosts.cluster.disk(1).list(Path.of("/member/peers")))
+                .containsExactly("host.peers");
     }
 
     private static Hosts stoppedGroupWithFiles() throws IOException {

@@ -5,6 +5,7 @@ import static io.jangada.raftnode.GroupStart.JOIN;
 import static io.jangada.raftnode.GroupStart.NEW;
 import static io.jangada.raftnode.Hosts.config;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.membership.Fence;
@@ -115,6 +116,38 @@ class GroupSplitTest {
         }
     }
 
+    @Test
+    void childWithSessionsBeginsFromTheSnapshotOfAWrappedPart() throws IOException {
+        Hosts hosts = new Hosts(1);
+        GroupConfig alone = config(2, NEW, 1);
+        hosts.host(1).create(alone, 0,
+                SessionStateMachineTest.machine(halfJournal(), SessionLimits.DEFAULT).snapshot());
+        Journal journal = new Journal();
+
+        var child = hosts.host(1).start(alone,
+                SessionStateMachineTest.machine(journal, SessionLimits.DEFAULT));
+        hosts.pause();
+        hosts.cluster.result(child.propose(SessionStateMachine.plain(Journal.line("own"))));
+
+        assertThat(journal.lines()).containsExactly("half", "own");
+    }
+
+    @Test
+    void splitIsRepeatedAfterAFullDisk() throws IOException {
+        Hosts hosts = new Hosts(1);
+        GroupConfig alone = config(2, NEW, 1);
+        hosts.cluster.disk(1).capacityBytes(0);
+        assertThatIOException().isThrownBy(() -> hosts.host(1).create(alone, 0, half()));
+        hosts.cluster.disk(1).capacityBytes(Long.MAX_VALUE);
+
+        assertThat(hosts.host(1).create(alone, 0, half())).isTrue();
+
+        hosts.crash(1);
+        assertThat(hosts.open(1).groups().getFirst().members()).isEqualTo(alone.members());
+        hosts.startStored(1);
+        hosts.awaitLines(1, 2, "half");
+    }
+
     private static void split(Hosts hosts, long... members) {
         for (long id : members) {
             hosts.journal(id, 1).whenNextApplied(() -> {
@@ -132,8 +165,12 @@ class GroupSplitTest {
     }
 
     private static StateSnapshot half() {
+        return halfJournal().snapshot();
+    }
+
+    private static Journal halfJournal() {
         Journal half = new Journal();
         half.apply(List.of(new Command(1, 1, Journal.line("half"))));
-        return half.snapshot();
+        return half;
     }
 }

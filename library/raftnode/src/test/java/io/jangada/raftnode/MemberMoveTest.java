@@ -8,6 +8,7 @@ import static io.jangada.raftnode.Hosts.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -65,10 +66,12 @@ class MemberMoveTest {
         hosts.crash(3);
         hosts.pause();
 
-        for (int i = 0; i < 2; i++) {
-            hosts.done(hosts.lead(1, 1).membership().move(3, member(4), WHILE));
-        }
+        RaftNode<Integer> next = hosts.lead(1, 1);
+        hosts.done(next.membership().move(3, member(4), WHILE));
+        EntryId last = next.status().last();
+        hosts.done(next.membership().move(3, member(4), WHILE));
 
+        assertThat(next.status().last()).as("a finished move proposes nothing").isEqualTo(last);
         assertThat(hosts.node(1, 1).status().confState())
                 .isEqualTo(ConfState.ofVoters(List.of(1L, 2L, 4L)));
     }

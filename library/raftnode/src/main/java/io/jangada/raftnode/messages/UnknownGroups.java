@@ -2,6 +2,7 @@
 package io.jangada.raftnode.messages;
 
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.loops.LogBursts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -21,10 +22,12 @@ public final class UnknownGroups {
 
     private final long member;
     private final Clock clock;
+    private final LogBursts bursts;
     /** By group, when its first message came. */
     private final Map<Long, Long> since = new ConcurrentHashMap<>();
 
-    public UnknownGroups(long member, Clock clock) {
+    public UnknownGroups(long member, Clock clock, LogBursts bursts) {
+        this.bursts = bursts;
         this.member = member;
         this.clock = clock;
     }
@@ -38,10 +41,12 @@ public final class UnknownGroups {
             }
         } else if (first != LOGGED && clock.nanos() - first >= PATIENCE_NANOS
                 && since.replace(group, first, LOGGED)) {
-            LOGGER.log(Level.WARNING, "peer " + Long.toHexString(peer) + " runs group " + group
-                    + ", which is not started on member " + Long.toHexString(member)
-                    + ": start it here, or correct the group's number in one of the two"
-                    + " GroupConfigs");
+            LOGGER.log(
+                    bursts.of(Level.WARNING, "a peer runs a group that is not started here", group),
+                    "peer " + Long.toHexString(peer) + " runs group " + group
+                            + ", which is not started on member " + Long.toHexString(member)
+                            + ": start it here, or correct the group's number in one of the two"
+                            + " GroupConfigs");
         }
     }
 }
