@@ -76,6 +76,21 @@ class ExactlyOnceTest {
     }
 
     @Test
+    void sessionOfADestroyedGroupIsNotMistakenForOneOfItsSuccessor() throws IOException {
+        var node = hosts.begin(1, 1).getFirst().node();
+        RaftClient old = hosts.client();
+        applied(old.call(1, ADD));
+        node.stop().join();
+        hosts.get(1).host().destroy(1);
+        hosts.begin(1, 1);
+        RaftClient other = hosts.client();
+        applied(other.call(1, ADD));
+        applied(other.call(1, ADD));
+
+        assertThat(applied(old.call(1, ADD))).isEqualTo(3);
+    }
+
+    @Test
     void timeoutAndCloseLeaveSentCallsUnknownAndRefuseTheOthers() throws IOException {
         Counter counter = hosts.begin(1, 1).getFirst().counter();
         RaftClient client = hosts.client();

@@ -14,7 +14,6 @@ import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,6 +103,7 @@ class RoutingTest {
         assertThat(applied(active.call(1, ADD))).isEqualTo(6);
     }
 
+    @Tag("thorough")
     @Test
     void eachConsistencyReachesTheMember() throws IOException {
         var groups = hosts.begin(1, 2);
@@ -164,8 +164,7 @@ class RoutingTest {
         Process process = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("jdk.module.path", "") + File.pathSeparator
-                        + System.getProperty("java.class.path"),
+                System.getProperty("java.class.path"),
                 Program.class.getName(), "" + hosts.get(1).service().address().port())
                 .redirectErrorStream(true).start();
         hosts.closing(process::destroy);

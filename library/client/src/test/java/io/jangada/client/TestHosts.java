@@ -17,6 +17,7 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.SessionLimits;
 import io.jangada.raftnode.SessionStateMachine;
+import io.jangada.wal.WalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class TestHosts implements AfterEachCallback {
 
     TestHost open(long id, UnaryOperator<ClientService.Builder> settings) throws IOException {
         RaftHost host = closing(RaftHost.builder(CLUSTER, id, directory.get().resolve("host" + id))
-                .listen(List.of(ANY_PORT)).open());
+                .wal(new WalConfig(1 << 20, 64 << 20, 64 << 20)).listen(List.of(ANY_PORT)).open());
         ClientService service = closing(settings.apply(ClientService.builder(host, ANY_PORT)
                 .addresses(member -> get(member.id()).relay().address())).open());
         hosts.put(id, new TestHost(host, service, closing(new Relay(service.address()))));

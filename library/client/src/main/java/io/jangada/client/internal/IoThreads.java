@@ -2,6 +2,7 @@
 package io.jangada.client.internal;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executor;
@@ -20,8 +21,9 @@ public final class IoThreads {
     /** The threads are daemons, and their names begin with {@code name}. */
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group for NIO.
     public IoThreads(String name) {
-        loop = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true))
-                .next();
+        // Netty 4.1 and 4.2 have the same next() only in the interface.
+        EventLoopGroup group = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
+        loop = group.next();
         blocking = Executors
                 .newCachedThreadPool(new DefaultThreadFactory(name + "-blocking", true));
     }
