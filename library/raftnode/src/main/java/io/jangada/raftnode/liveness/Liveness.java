@@ -45,6 +45,7 @@ public final class Liveness {
     private final Map<Long, Introduction> introductions = new HashMap<>();
     /** Filled by the network's threads. Each tick empties it first, so a backlog of the node loop does not look like silence. */
     private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
+    private final long phaseNanos;
     private long lastTableId;
     private boolean isOn;
     private boolean isUnknownScheduled;
@@ -55,6 +56,7 @@ public final class Liveness {
         this.unknown = unknown;
         clock = new GroupClock(host.loops().clock());
         lastTableId = run;
+        phaseNanos = run >>> Integer.SIZE;
     }
 
     /** The clock of all groups. The heartbeats check it for suspensions, since sleeping groups do not. Any thread. */
@@ -96,6 +98,11 @@ public final class Liveness {
                 known.gone();
             }
         });
+    }
+
+    /** This host's random shift of the ticks of groups that wake. */
+    long phaseNanos() {
+        return phaseNanos;
     }
 
     void add(long group, Sleep sleep) {

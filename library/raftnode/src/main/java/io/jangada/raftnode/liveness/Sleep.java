@@ -164,7 +164,7 @@ public final class Sleep {
     public void wake() {
         if (parts.standing().isAsleep()) {
             parts.standing().asleep(false);
-            ticker.wake();
+            ticker.wake(liveness.phaseNanos());
         }
     }
 

@@ -54,12 +54,16 @@ public final class Ticker {
         isAsleep = true;
     }
 
-    /** Continues at the next multiple of the tick. So the groups that wake tick together, and their messages share packets. */
-    public void wake() {
+    /**
+     * Continues on a grid of ticks. So the groups of a host tick together, and their messages share packets.
+     *
+     * @param phaseNanos shifts the grid. Hosts that share a clock would otherwise campaign at the same instant, and split their votes
+     */
+    public void wake(long phaseNanos) {
         if (isAsleep) {
             isAsleep = false;
             long nowNanos = clock.nanos();
-            nextNanos = nowNanos + tickNanos - Math.floorMod(nowNanos, tickNanos);
+            nextNanos = nowNanos + tickNanos - Math.floorMod(nowNanos + phaseNanos, tickNanos);
             schedule(nextNanos - nowNanos);
         }
     }
