@@ -38,6 +38,9 @@ final class PeerMessageHandler {
             }
             case PeerMessage.HostHeartbeat heartbeat -> liveness.receive(from, heartbeat);
             case PeerMessage.RecoveryAnswer answer -> introductions.receive(from, answer);
+            case PeerMessage.ReportPage page -> introductions.receive(from, page, reply);
+            case PeerMessage.PageAnswer answer -> introductions.receive(from, answer);
+            case PeerMessage.PagesWanted ignored -> introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
                 group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
             case PeerMessage.Removed removal ->

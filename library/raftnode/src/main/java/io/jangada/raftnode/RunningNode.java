@@ -116,6 +116,8 @@ final class RunningNode<R> {
     private final FirstElection firstElection;
     private final VotingGroup votingGroup;
     private final GossipGroup gossipGroup;
+    /** Lets the introductions look at this group again. */
+    private final Runnable touch;
     private final Membership membership;
     private final Proposer<R> proposer;
     private final Forwarded forwarded;
@@ -170,9 +172,10 @@ final class RunningNode<R> {
         votingGroup = new VotingGroup(parts,
                 new VotingRight(start, standing, node::step, host.losses(),
                         introductions.recovery()::knowsMissingRun),
-                new Acknowledgements(config.group(), standing),
+                new Acknowledgements(standing),
                 new Rejoin(parts, node, this::changeMembership));
         gossipGroup = new GossipGroup(votingGroup, this::wasRemoved, skipped);
+        touch = () -> introductions.touch(config.group());
         versions = new KnownVersions(() -> introductions.versions().lowest(parts));
         sessionClock = new SessionClock(config.group(), host.memberId(),
                 limit -> introductions.clocks().isOwnAhead(parts, limit),
@@ -182,7 +185,8 @@ final class RunningNode<R> {
                 host.instruments().levels());
         appliesOneByOne = machine instanceof MemoryStateMachine<?>
                 || (machine instanceof SessionStateMachine<?> && !machine.isPersistent());
-        outbox = new Outbox(parts, introductions.pace()::isLazy);
+        outbox = new Outbox(parts, introductions.pace()::isLazy,
+                message -> introductions.recovery().withholds(votingGroup, message));
         LostProposals lost = new LostProposals(core, ticker::now, config.electionTimeoutTicks(),
                 List.of(proposer.commands(), proposer.changes()));
         StateMachine<R> guarded = new GuardedMachine<>(machine);
@@ -196,7 +200,7 @@ final class RunningNode<R> {
         handOver = new HandOver(parts, node, isFull);
         applyLag = new ApplyLag(standing, ticker, handOver, introductions.pace()::keepsUp);
         fullDisks = new FullDisks(parts, handOver, node::step, isFull,
-                introductions::announceChange);
+                () -> introductions.announceChange(config.group()));
         log = new GroupLog(parts, node, applier, fullDisks, outbox::respond);
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
@@ -404,6 +408,7 @@ final class RunningNode<R> {
         membership.look();
         proposer.expire(now);
         versions.look();
+        touch.run();
         sleep.tick(votingGroup.votingRight().votes(), isIdle());
     }
 
@@ -424,7 +429,7 @@ final class RunningNode<R> {
     private void lazinessChanged(Introductions introductions) {
         parts.nodeLoop().execute(() -> {
             applies.flush();
-            introductions.announceChange();
+            introductions.announceChange(parts.config().group());
         });
     }
 
@@ -636,6 +641,7 @@ final class RunningNode<R> {
         transfers.stop();
         membership.stop();
         versions.stop();
+        touch.run();
         parts.storage().release();
         parts.snapshots().stop();
         ended.complete(null);

@@ -44,7 +44,7 @@ class IntroductionsTest {
         throw new AssertionError(thrown);
     }));
 
-    /** Accepts all messages and answers none. Records the messages between hosts. */
+    /** Accepts all messages and answers none. Records the messages between hosts, except their heartbeats. */
     static final class Listener implements NetworkListener {
         private final List<PeerMessage> messages = new ArrayList<>();
 
@@ -63,7 +63,10 @@ class IntroductionsTest {
 
         @Override
         public void note(long from, Bytes note, Consumer<Bytes> reply) {
-            messages.add(PeerMessage.decode(note).orElseThrow());
+            PeerMessage message = PeerMessage.decode(note).orElseThrow();
+            if (!(message instanceof PeerMessage.HostHeartbeat)) {
+                messages.add(message);
+            }
         }
     }
 
@@ -197,6 +200,7 @@ class IntroductionsTest {
 
     @Test
     void aGroupThatIsStartedAsksForItselfAlone() throws Exception {
+        introduce(FIRST, GroupSet.NONE, EntryId.ZERO); // An earlier release, which gets no pages.
         answer(Run.NONE, false);
         run(PATIENCE);
         listener.messages.clear();

@@ -2,22 +2,26 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.protocol.internal.GroupSet;
-import java.util.Collection;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Knows whose disk is full; {@code FullDisks} decides how a group then works. Thread-safe: it only reads. */
+/** Knows whose disk is full; {@code FullDisks} decides how a group then works. Thread-safe: concurrent maps. */
 public final class PeerDisks {
-    private final Collection<GossipGroup> groups;
+    private final GroupFilter full = new GroupFilter(
+            group -> group.parts().standing().isOwnDiskFull());
     private final LastIntroductions last;
 
-    PeerDisks(Collection<GossipGroup> groups, LastIntroductions last) {
-        this.groups = groups;
+    PeerDisks(LastIntroductions last) {
         this.last = last;
+    }
+
+    void look(long id, @Nullable GossipGroup group) {
+        full.look(id, group);
     }
 
     /** The groups for which this member's disk is full. */
     GroupSet ownFullGroups() {
-        return GroupSet.of(groups.stream().filter(group -> group.parts().standing().isOwnDiskFull())
+        return GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
                 .map(GossipGroup::id).collect(Collectors.toSet()));
     }
 

@@ -4,20 +4,26 @@ package io.jangada.raftnode.gossip;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.MemberFile;
+import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.recovery.Witness;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +39,9 @@ public final class PeerRecovery {
     private final Map<Long, VotingGroup> groups = new ConcurrentSkipListMap<>();
     private final Witness witness;
     private final LossCheck check;
+    private final PagedReports pages;
+    private final Run run;
+    private final AtomicInteger startCount = new AtomicInteger();
     private final Rivals rivals = new Rivals();
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
@@ -40,36 +49,74 @@ public final class PeerRecovery {
     PeerRecovery(HostParts host, MemberFile file, LastIntroductions last) {
         this.host = host;
         this.last = last;
-        witness = new Witness(host, file, groups.values());
-        check = new LossCheck(file, groups.values(), witness, host.loops().clock());
+        witness = new Witness(host, file, groups);
+        check = new LossCheck(file, groups, witness, host.loops().clock());
+        pages = new PagedReports(host, file, groups, check, witness);
+        run = file.saved().run();
     }
 
     /** Includes {@code group} in reports and answers. Any thread. */
     void addGroup(VotingGroup group) {
+        startCount.incrementAndGet();
+        keepPromises(group.id());
         groups.put(group.id(), group);
     }
 
     /** Leaves {@code group} out of reports and answers. Any thread. */
     void removeGroup(long group) {
+        keepPromises(group);
         groups.remove(group);
+    }
+
+    private void keepPromises(long group) {
+        VotingGroup stopped = groups.get(group);
+        if (stopped != null) {
+            witness.keepPromises(stopped);
+        }
+    }
+
+    /** See {@link Witness#forget}. Any thread. */
+    void forgetGroup(long group) {
+        witness.forget(group);
+    }
+
+    /** Whether {@code peer} gets pages. It does from the second start of a group on, unless it runs an earlier release. Any thread. */
+    boolean getsPages(long peer) {
+        var received = last.of(peer);
+        return startCount.get() > 1
+                && (received == null || received.introduction().knowsManyGroups());
+    }
+
+    PagedReports pages() {
+        return pages;
+    }
+
+    /** Looks at a group that may have started, changed or gone. */
+    void look(long group) {
+        check.look(group);
+        pages.look(group);
     }
 
     /** Lets 100 ms pass, and stops tracking the reports for all but {@code peers}. */
     void tick(Set<Long> peers) {
-        check.refresh(1);
+        check.tick();
+        pages.tick();
+        if (startCount.get() <= 1 || !peers.stream().allMatch(this::getsPages)) {
+            check.refresh();
+        }
         tracked.keySet().retainAll(peers);
     }
 
     /** Saves the peers' terms and commit indexes, if that is due at {@code tick}. */
-    void maybeSave(int tick) {
+    void maybeSave(int tick, Recipients recipients) {
         if (tick % SAVE_TICKS == 0) {
-            witness.save();
+            witness.save(recipients.members());
         }
     }
 
     /** This member's current report for {@code peer}. Any thread. */
     Report report(long peer) {
-        return check.report(peer);
+        return getsPages(peer) ? check.pagedReport(peer) : check.wholeReport(peer);
     }
 
     /**
@@ -83,13 +130,28 @@ public final class PeerRecovery {
     }
 
     /** See {@link Witness#remember}. The network's thread. */
-    void remember(long peer, Report report) {
-        witness.remember(peer, report);
+    Set<Long> remember(long peer, Report report) {
+        return witness.remember(peer, report);
+    }
+
+    /** See {@link Witness#remember}. The network's thread. */
+    Set<Long> remember(long peer, ReportPage page) {
+        return witness.remember(peer, page);
     }
 
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.peerKnows(peer, report.known());
-        witness.receiveReport(peer, report, reply::accept);
+        witness.receiveReport(peer, report, reply);
+    }
+
+    void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
+        check.peerKnows(peer, page.report().known());
+        witness.receivePage(peer, page, reply);
+    }
+
+    /** Whether {@code answer} is to a page of this run. Any thread. */
+    boolean isOwn(PageAnswer answer) {
+        return answer.run().equals(run);
     }
 
     /**
@@ -98,10 +160,23 @@ public final class PeerRecovery {
      * @throws IOException if another process runs as this member
      */
     void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
-        groups.values().stream().filter(group -> answer.strangerIn().contains(group.id()))
+        answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .forEach(group -> Rivals.begunWithout(group.parts(), peer));
         check.receiveAnswer(peer, answer);
-        check.refresh(0);
+        if (!getsPages(peer)) {
+            check.refresh();
+        }
+    }
+
+    /**
+     * Whether this member must not send {@code message}. Pages may wait or get lost, so a peer may still believe that this member votes in
+     * {@code group}. Until the peer confirms a newer report, it gets no acknowledgements.
+     */
+    public boolean withholds(VotingGroup group, Message message) {
+        return !group.votingRight().votes()
+                && (message instanceof Message.AppendResponse
+                        || message instanceof Message.HeartbeatResponse)
+                && getsPages(message.to()) && !group.votingRight().isWarned(message.to());
     }
 
     /**
@@ -120,12 +195,13 @@ public final class PeerRecovery {
             }
             return false;
         }
-        return group.acknowledgements().counts(message, witness.lastReport(message.from()));
+        return group.acknowledgements().counts(message,
+                witness.lastReport(message.from(), group.id()));
     }
 
     /** See {@link Acknowledgements#isIntact}. Any thread. */
     public boolean isIntact(VotingGroup group, long peer) {
-        return group.acknowledgements().isIntact(peer, witness.lastReport(peer));
+        return group.acknowledgements().isIntact(peer, witness.lastReport(peer, group.id()));
     }
 
     /** See {@link LossCheck#knowsMissingRun}. Any thread. */

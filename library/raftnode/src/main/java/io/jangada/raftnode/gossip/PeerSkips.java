@@ -5,12 +5,13 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Skips;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the {@link SkippedEntries} of each group with the peers'. Members that skip different entries have different states. */
 final class PeerSkips {
@@ -19,36 +20,41 @@ final class PeerSkips {
     private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the wrong member has"
             + " made a snapshot since, start it with empty directories and GroupStart.JOIN";
 
-    private final Collection<GossipGroup> groups;
+    private final Map<Long, GossipGroup> groups;
+    private final GroupFilter skipping = new GroupFilter(
+            group -> !group.skipped().skipped().isEmpty());
     private final LastIntroductions last;
 
-    PeerSkips(Collection<GossipGroup> groups, LastIntroductions last) {
+    PeerSkips(Map<Long, GossipGroup> groups, LastIntroductions last) {
         this.groups = groups;
         this.last = last;
+    }
+
+    void look(long id, @Nullable GossipGroup group) {
+        skipping.look(id, group);
     }
 
     /** The entries that this member has skipped, and the groups in which it has applied an entry that {@code peer} skipped. Any thread. */
     Skips ownFor(long peer) {
         var received = last.of(peer);
         Skips ofPeer = received == null ? Skips.NONE : received.introduction().skips();
-        Map<Long, Set<EntryId>> skipped = new TreeMap<>();
-        Set<Long> disputed = new TreeSet<>();
-        for (GossipGroup group : groups) {
-            Set<EntryId> own = group.skipped().skipped();
-            if (!own.isEmpty() && skipped.size() < Skips.GROUPS_MAX) {
-                skipped.put(group.id(), own);
-            }
-            if (disputed.size() < Skips.GROUPS_MAX
-                    && group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id()))) {
-                disputed.add(group.id());
-            }
-        }
+        Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
+                .collect(Collectors.toMap(GossipGroup::id, group -> group.skipped().skipped()));
+        Set<Long> disputed = namedIn(ofPeer)
+                .filter(group -> group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id())))
+                .map(GossipGroup::id).collect(Collectors.toSet());
         return new Skips(skipped, disputed);
+    }
+
+    private Stream<GossipGroup> namedIn(Skips skips) {
+        return Stream.concat(skips.skipped().keySet().stream(), skips.disputed().stream()).sorted()
+                .distinct()
+                .map(groups::get).filter(Objects::nonNull);
     }
 
     /** Stops each group in which too many peers differ from this member. Otherwise logs the first difference with {@code peer}. Node loop. */
     void compare(long peer, Skips ofPeer) {
-        groups.forEach(group -> compare(group, peer, ofPeer));
+        namedIn(ofPeer).forEach(group -> compare(group, peer, ofPeer));
     }
 
     private static void compare(GossipGroup group, long peer, Skips ofPeer) {
@@ -60,10 +66,12 @@ final class PeerSkips {
             group.parts().failed().accept(new IllegalStateException("group " + group.id() + ": "
                     + failure.get() + ADVICE));
         } else if (!hadDiffered && group.skipped().differs(peer)) {
-            LOGGER.log(Level.ERROR, "members differ in the entries that they skip group="
-                    + group.id() + " member=" + Long.toHexString(group.parts().memberId())
-                    + " peer="
-                    + Long.toHexString(peer) + ADVICE);
+            LOGGER.log(
+                    group.parts().standing().level(Level.ERROR, "members skip different entries"),
+                    "members differ in the entries that they skip group="
+                            + group.id() + " member=" + Long.toHexString(group.parts().memberId())
+                            + " peer="
+                            + Long.toHexString(peer) + ADVICE);
         }
     }
 }

@@ -9,6 +9,9 @@ public interface Losses {
     /** Whether the loss affects the whole directory. A group that starts later has then lost data too. */
     boolean coversAllGroups();
 
+    /** Whether the group has recovered in this run, and lost nothing since. */
+    boolean hasRecovered(long group);
+
     /** Records a loss of data in the group, ahead of all later writes to the log. */
     void add(long group);
 

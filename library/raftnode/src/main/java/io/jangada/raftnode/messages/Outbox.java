@@ -6,6 +6,7 @@ import io.jangada.raftnode.group.GroupParts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class Outbox {
     private final GroupParts parts;
     private final CommitNotices notices;
+    private final Predicate<Message> isWithheld;
     /** The last acknowledgement that was sent since the leader's last heartbeat. */
     private Message.@Nullable AppendResponse acknowledged;
 
-    /** @param isLazy whether a peer has said that it is lazy */
-    public Outbox(GroupParts parts, LongPredicate isLazy) {
+    /**
+     * For one group.
+     *
+     * @param isLazy whether a peer has said that it is lazy
+     * @param isWithheld whether a message is an acknowledgement that its receiver would wrongly count
+     */
+    public Outbox(GroupParts parts, LongPredicate isLazy, Predicate<Message> isWithheld) {
         this.parts = parts;
+        this.isWithheld = isWithheld;
         notices = new CommitNotices(parts, isLazy);
     }
 
@@ -51,7 +59,9 @@ public final class Outbox {
             // change of membership at once.
             notices.flush();
         }
-        parts.send(message);
+        if (!isWithheld.test(message)) {
+            parts.send(message);
+        }
     }
 
     /**
@@ -59,6 +69,9 @@ public final class Outbox {
      * notice. If the first one was lost, the leader asks again after its next heartbeat, and gets the answer then.
      */
     public void respond(Message response) {
+        if (isWithheld.test(response)) {
+            return;
+        }
         if (response instanceof Message.AppendResponse next) {
             Message.AppendResponse last = acknowledged;
             if (last != null && last.index() == next.index() && last.term() == next.term()

@@ -5,6 +5,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,15 +16,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * concurrent maps.
  */
 public final class Acknowledgements {
-    private final long group;
     private final Standing standing;
     /** By peer, the highest term and index in its votes and acknowledgements since {@link #takePromise}. */
     private final Map<Long, EntryId> promised = new ConcurrentHashMap<>();
     /** By peer, the token of the last loss from which it has recovered. */
     private final Map<Long, Long> promotions = new ConcurrentHashMap<>();
 
-    public Acknowledgements(long group, Standing standing) {
-        this.group = group;
+    public Acknowledgements(Standing standing) {
         this.standing = standing;
     }
 
@@ -31,7 +30,7 @@ public final class Acknowledgements {
      * Returns whether {@code message} counts, given its sender's {@code last} report. Only acknowledgements can fail to count. If the
      * message counts and is a vote or acknowledges entries, records it as a promise.
      */
-    public boolean counts(Message message, Report last) {
+    public boolean counts(Message message, GroupReport last) {
         long peer = message.from();
         if (message instanceof Message.AppendResponse
                 || message instanceof Message.HeartbeatResponse) {
@@ -53,10 +52,10 @@ public final class Acknowledgements {
     /**
      * Whether {@code peer} has checked that it lost no data, or has recovered. This member may learn of the recovery before the peer does.
      */
-    public boolean isIntact(long peer, Report last) {
-        Report.Loss loss = last.losses().get(group);
+    public boolean isIntact(long peer, GroupReport last) {
+        Report.Loss loss = last.loss();
         return loss == null
-                ? last.votes(group)
+                ? last.votes()
                 : Long.valueOf(loss.token()).equals(promotions.get(peer));
     }
 

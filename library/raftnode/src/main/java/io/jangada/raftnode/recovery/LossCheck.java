@@ -3,6 +3,7 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -10,13 +11,16 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether this member has lost data. It makes a {@link Report} for each peer, and compares the peer's {@link RecoveryAnswer}
@@ -37,18 +41,20 @@ public final class LossCheck {
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final MemberFile file;
-    private final Collection<VotingGroup> groups;
+    private final Map<Long, VotingGroup> groups;
     private final Witness witness;
     private final Clock clock;
     /** By peer, this member's run that the peer has recorded. */
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
+    /** The groups that only wait for the voters beyond a majority. */
+    private final Set<Long> waiting = new TreeSet<>();
     /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
     /** @param groups a thread-safe view of the host's groups */
-    public LossCheck(MemberFile file, Collection<VotingGroup> groups, Witness witness,
+    public LossCheck(MemberFile file, Map<Long, VotingGroup> groups, Witness witness,
             Clock clock) {
         this.file = file;
         this.groups = groups;
@@ -56,42 +62,84 @@ public final class LossCheck {
         this.clock = clock;
     }
 
-    /**
-     * Lets each group check its answers, and reads its durable term and commit index. {@code ticks} of 100 ms have passed since the last
-     * call.
-     */
-    public void refresh(int ticks) {
-        Map<Long, EntryId> now = new TreeMap<>();
-        for (VotingGroup group : groups) {
-            group.votingRight().checkAnswers(ticks);
-            now.put(group.id(), group.parts().durable());
-        }
-        durable = Maps.first(now, GroupSet.COUNT_MAX);
+    /** Lets a group that may have changed check its answers. */
+    public void look(long group) {
+        check(group, 0);
     }
 
-    /**
-     * The current report for {@code peer}. It names a loss only once that is on the disk; until then it keeps asking about the group. Any
-     * thread.
-     */
-    public Report report(long peer) {
+    /** Lets 100 ms pass. */
+    public void tick() {
+        List.copyOf(waiting).forEach(group -> check(group, 1));
+    }
+
+    private void check(long id, int ticks) {
+        waiting.remove(id);
+        VotingGroup group = groups.get(id);
+        if (group != null) {
+            group.votingRight().checkAnswers(ticks);
+            if (group.votingRight().needsTicks()) {
+                waiting.add(id);
+            }
+        }
+    }
+
+    /** Reads the durable terms and commit indexes for {@link #wholeReport}. */
+    public void refresh() {
+        durable = groups.values().stream().limit(GroupSet.COUNT_MAX)
+                .collect(Collectors.toMap(VotingGroup::id, group -> group.parts().durable()));
+    }
+
+    /** The report about all groups, for a peer that gets no pages. Any thread. */
+    public Report wholeReport(long peer) {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
-        for (VotingGroup group : groups) {
-            VotingRight right = group.votingRight();
-            State state = right.state();
-            Boolean wasVoter = record.losses.get(group.id());
-            if (state == State.LOST_DATA && wasVoter != null) {
-                losses.put(group.id(), new Report.Loss(right.token(), wasVoter));
+        for (VotingGroup group : groups.values()) {
+            Report.Loss loss = loss(group, record);
+            if (loss != null) {
+                losses.put(group.id(), loss);
             }
-            if (!right.hasAnswerOf(peer)
-                    || (state != State.VOTING && !losses.containsKey(group.id()))) {
+            if (asks(group.votingRight(), peer, loss)) {
                 asks.add(group.id());
             }
         }
+        return report(peer, record, GroupSet.of(asks), durable, losses);
+    }
+
+    /** The report that names only the runs, and leaves the groups to pages. Any thread. */
+    public Report pagedReport(long peer) {
+        return report(peer, file.saved(), GroupSet.ANY, Map.of(), Map.of());
+    }
+
+    private Report report(long peer, MemberRecord record, GroupSet asks, Map<Long, EntryId> logs,
+            Map<Long, Report.Loss> losses) {
         Run follows = known.getOrDefault(peer, Run.NONE);
         return new Report(record.run(), record.remembers(follows) ? follows : Run.NONE,
-                record.peers.getOrDefault(peer, Run.NONE), GroupSet.of(asks), durable, losses);
+                record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses);
+    }
+
+    /** The current report about {@code group}, for a page to {@code peer}. */
+    GroupReport report(long peer, VotingGroup group) {
+        Report.Loss loss = loss(group, file.saved());
+        return new GroupReport(group.parts().durable(), asks(group.votingRight(), peer, loss),
+                loss);
+    }
+
+    /** A report names a loss only once that is on the disk; until then it keeps asking about the group. */
+    static Report.@Nullable Loss loss(VotingGroup group, MemberRecord record) {
+        Boolean wasVoter = record.losses.get(group.id());
+        return group.votingRight().state() == State.LOST_DATA && wasVoter != null
+                ? new Report.Loss(group.votingRight().token(), wasVoter)
+                : null;
+    }
+
+    private static boolean asks(VotingRight right, long peer, Report.@Nullable Loss loss) {
+        return !right.hasAnswerOf(peer) || (!right.votes() && loss == null);
+    }
+
+    /** Whether the peer has recorded the current run, or has no room to record this member. */
+    boolean counts(RecoveryAnswer answer) {
+        return answer.known().equals(file.saved().run()) || answer.known().equals(Run.NONE);
     }
 
     /** Keeps which {@code run} of this member {@code peer} has recorded. Both its reports and its answers name that run. */
@@ -126,8 +174,9 @@ public final class LossCheck {
         conflictSinceNanos.remove(peer);
         if (knowsMissingRun(peer)) {
             recordLostRun(peer, run);
-        } else if (run.equals(file.saved().run()) || run.equals(Run.NONE)) { // NONE: the peer has no room to record this member.
-            groups.forEach(group -> group.votingRight().receiveAnswer(peer, answer));
+        } else if (counts(answer)) {
+            answer.promises().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
+                    .forEach(group -> group.votingRight().receiveAnswer(peer, answer));
             if (!answer.voterIn().isEmpty() && !file.isFull()) {
                 file.update(record -> answer.voterIn()
                         .forEach(group -> record.losses.replace(group, true)), () -> {});
@@ -142,7 +191,7 @@ public final class LossCheck {
     private void recordLostRun(long peer, Run run) {
         file.markAllGroupsLost();
         boolean isRecorded = true;
-        for (VotingGroup group : groups) {
+        for (VotingGroup group : groups.values()) {
             isRecorded &= recordLoss(group, peer, run);
         }
         if (isRecorded && !file.isFull()) {
@@ -153,8 +202,8 @@ public final class LossCheck {
     /* Returns false if the group cannot tell yet whether it has lost data, or is left behind. */
     private boolean recordLoss(VotingGroup group, long peer, Run run) {
         VotingRight right = group.votingRight();
-        Set<Long> shared = witness.lastReport(peer).durable().keySet();
-        if (!right.knowsMembers() || (right.isAlone() && shared.isEmpty())) {
+        WitnessedPeer shared = witness.of(peer);
+        if (!right.knowsMembers() || (right.isAlone() && !shared.hasReportedAll())) {
             return false;
         }
         /*
@@ -162,7 +211,7 @@ public final class LossCheck {
          * if this member has recorded a lost run before, a peer that has left may know an even earlier run; no other voter could repair
          * this member again.
          */
-        if (!right.isAlone() || (shared.contains(group.id()) && file.saved().lostRuns.isEmpty())) {
+        if (!right.isAlone() || (shared.reports(group.id()) && file.saved().lostRuns.isEmpty())) {
             right.lost(
                     "peer %x knows run %s of this member, which the data directory, in run %s, does not remember"
                             .formatted(peer, run.number(), file.saved().run().number()));

@@ -14,8 +14,10 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -34,6 +36,9 @@ public final class MemberFile implements Losses {
     private final List<Runnable> waiting = new ArrayList<>();
     /** The groups that have lost data, even if the record on the disk does not say so yet. */
     private final Set<Long> lost = ConcurrentHashMap.newKeySet();
+    private final Set<Long> recovered = ConcurrentHashMap.newKeySet();
+    /** The changes that wait for the WAL loop. They share one write. */
+    private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
     /* Written by the WAL loop, read by any thread. */
     private volatile MemberRecord saved;
     private volatile boolean isFull;
@@ -58,7 +63,8 @@ public final class MemberFile implements Losses {
                     file.path() + " belongs to " + next.identity + ", not to " + identity);
         }
         next.addRun(nonce);
-        saved = write();
+        file.write(next.encode());
+        saved = new MemberRecord(next.encode());
         lost.addAll(next.losses.keySet());
         coversAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
     }
@@ -87,18 +93,28 @@ public final class MemberFile implements Losses {
 
     /** Changes the record; {@code then} runs on the node loop once the change is durable. */
     void update(Consumer<MemberRecord> change, Runnable then) {
-        walLoop.execute(() -> {
+        changes.add(() -> {
             change.accept(next);
             waiting.add(then);
-            if (!isFull) { // On a full disk, a retry is already scheduled.
-                save();
-            }
         });
+        walLoop.execute(this::applyChanges);
+    }
+
+    private void applyChanges() {
+        if (changes.isEmpty()) {
+            return;
+        }
+        for (Runnable change = changes.poll(); change != null; change = changes.poll()) {
+            change.run();
+        }
+        if (!isFull) { // On a full disk, a retry is already scheduled.
+            save();
+        }
     }
 
     private void save() {
         try {
-            saved = write();
+            write();
             isFull = false;
             waiting.forEach(nodeLoop::execute);
             waiting.clear();
@@ -112,12 +128,12 @@ public final class MemberFile implements Losses {
         }
     }
 
-    private MemberRecord write() throws IOException {
+    private void write() throws IOException {
         Bytes content = next.encode();
         if (isFull || !file.content().orElse(Bytes.EMPTY).equals(content)) {
             file.write(content);
+            saved = new MemberRecord(content);
         }
-        return new MemberRecord(content);
     }
 
     /** Makes the loss cover all groups, including those that start later: a lost run may have written to any group. */
@@ -136,14 +152,28 @@ public final class MemberFile implements Losses {
     }
 
     @Override
+    public boolean hasRecovered(long group) {
+        return recovered.contains(group);
+    }
+
+    @Override
     public void add(long group) {
+        recovered.remove(group);
         lost.add(group);
         update(record -> record.losses.putIfAbsent(group, false), () -> {});
     }
 
     @Override
     public void remove(long group, Runnable then) {
+        recovered.add(group);
         lost.remove(group);
         update(record -> record.losses.remove(group), then);
+    }
+
+    /** Drops the loss and the peers' logs of a destroyed group. */
+    void forget(long group) {
+        recovered.remove(group);
+        lost.remove(group);
+        update(record -> record.forget(group), () -> {});
     }
 }

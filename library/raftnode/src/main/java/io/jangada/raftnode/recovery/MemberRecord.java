@@ -36,7 +36,7 @@ public final class MemberRecord {
     /** The most logs of peers in a record. Each peer gets an equal share, for its groups with the lowest numbers. */
     static final int LOGS_MAX = 1_000;
 
-    /** By group, the term and the commit index that a peer has reported in {@code run}. */
+    /** By group, the term and the commit index that a peer has reported, up to its {@code run}. */
     record Logs(Run run, Map<Long, EntryId> durable) {}
 
     final WalIdentity identity;
@@ -114,6 +114,11 @@ public final class MemberRecord {
     void addRun(long nonce) {
         runNumber++;
         add(nonces, nonce);
+    }
+
+    void forget(long group) {
+        losses.remove(group);
+        logs.values().forEach(peer -> peer.durable().remove(group));
     }
 
     void addLostRun(Run run) {

@@ -2,7 +2,9 @@
 package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
 
 /**
@@ -19,9 +21,19 @@ public record VotingGroup(GroupParts parts, VotingRight votingRight,
         return parts.config().group();
     }
 
+    /** Whether {@code log} is empty, or of this generation of the group. */
+    boolean isOwn(EntryId log) {
+        return log.term() == 0 || parts.fence().isOwn(log.term());
+    }
+
+    /** Whether {@code promise} was made in an earlier generation of the group. Node loop. */
+    boolean isOutdated(EntryId promise) {
+        return !isOwn(promise) && promise.term() < parts.durable().term();
+    }
+
     /** Takes the next step of the repair if {@code report} names a loss. Ignores a late report of a loss that has ended. Node loop. */
-    void maybeRepair(long peer, Report report) {
-        Report.Loss loss = report.losses().get(id());
+    void maybeRepair(long peer, GroupReport report) {
+        Report.Loss loss = report.loss();
         if (loss != null && !acknowledgements.isIntact(peer, report)) {
             rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
         }

@@ -12,6 +12,7 @@ import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +72,10 @@ public final class VotingRight {
     private final Losses losses;
     private final LongPredicate knowsMissingRun;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
+    /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
+    private final Set<Long> warned = new HashSet<>();
+    /** Written by the thread that starts the group, run by the node loop. */
+    private volatile Runnable changed = () -> {};
     /** The newest electorate in a peer's answer that includes this member. */
     private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
@@ -93,6 +98,29 @@ public final class VotingRight {
         this.losses = losses;
         this.knowsMissingRun = knowsMissingRun;
         state = losses.has(group) ? State.LOST_DATA : State.ASKING;
+        hasRecovered = losses.hasRecovered(group);
+    }
+
+    /** From now on, {@code listener} runs when the state or the voters may have changed. Any thread. */
+    public void onChange(Runnable listener) {
+        changed = listener;
+    }
+
+    /** Whether {@code peer} surely knows that this member does not vote. Node loop. */
+    public boolean isWarned(long peer) {
+        return warned.contains(peer);
+    }
+
+    void warned(long peer, boolean isWarned) {
+        if (isWarned) {
+            warned.add(peer);
+        } else {
+            warned.remove(peer);
+        }
+    }
+
+    Electorate peersElectorate() {
+        return peersElectorate;
     }
 
     public State state() {
@@ -135,6 +163,7 @@ public final class VotingRight {
     /** Starts to vote if enough peers have answered. Called when the group starts, and after each change of membership. */
     public void checkAnswers() {
         checkAnswers(0);
+        changed.run();
     }
 
     /** Like {@link #checkAnswers()}, after {@code ticks} of 100 ms have passed. */
@@ -142,7 +171,7 @@ public final class VotingRight {
         if (state != State.ASKING || !knowsMembers()) {
             return;
         }
-        if (losses.coversAllGroups() && !isAlone()) {
+        if (losses.coversAllGroups() && !hasRecovered && !isAlone()) {
             lost("the data directory has lost data of all its groups");
         } else if (hasEnoughAnswers(ticks)) {
             startVoting();
@@ -150,14 +179,28 @@ public final class VotingRight {
     }
 
     private boolean hasEnoughAnswers(int ticks) {
-        List<Long> voters = voters();
-        List<Long> silent = voters.stream()
-                .filter(id -> id != start.member() && !answered.contains(id)).toList();
-        if (silent.size() * 2 >= voters.size() || silent.stream().anyMatch(knowsMissingRun::test)) {
+        if (!hasMajority()) {
             return false;
         }
         majorityTicks += ticks;
-        return silent.isEmpty() || majorityTicks >= REMAINING_PEERS_WAIT_TICKS;
+        return silent(voters()).isEmpty() || majorityTicks >= REMAINING_PEERS_WAIT_TICKS;
+    }
+
+    /** Whether this member only waits for the voters beyond a majority. No other wait ends with time alone. */
+    boolean needsTicks() {
+        return state == State.ASKING && knowsMembers() && hasMajority();
+    }
+
+    private boolean hasMajority() {
+        List<Long> voters = voters();
+        List<Long> silent = silent(voters);
+        return silent.size() * 2 < voters.size()
+                && silent.stream().noneMatch(knowsMissingRun::test);
+    }
+
+    private List<Long> silent(List<Long> voters) {
+        return voters.stream().filter(id -> id != start.member() && !answered.contains(id))
+                .toList();
     }
 
     /*
@@ -176,6 +219,7 @@ public final class VotingRight {
     private void startVoting() {
         state = State.VOTING;
         core.accept(new LocalEvent.Abstain(false));
+        changed.run();
     }
 
     /** Compares the promise in the answer of {@code peer} with the log that this run started with. */
@@ -189,7 +233,9 @@ public final class VotingRight {
                 && reported.voters().contains(start.member())) {
             peersElectorate = reported;
         }
-        if (promise.compareTo(start.log()) > 0) {
+        // Once this member has reported that it votes, a late answer may name promises of this very start.
+        boolean isLate = votes() && answered.contains(peer);
+        if (!isLate && promise.compareTo(start.log()) > 0) {
             lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));
@@ -216,6 +262,7 @@ public final class VotingRight {
                     " reason=\"" + why + "\"");
             losses.add(group);
         }
+        changed.run();
     }
 
     /** Ends the recovery if {@code token}, from an applied change of membership, identifies this run's loss. */

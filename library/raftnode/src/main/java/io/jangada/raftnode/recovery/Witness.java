@@ -4,14 +4,21 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.membership.Electorate;
-import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PagesWanted;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,62 +32,87 @@ import java.util.function.Consumer;
 public final class Witness {
     /** How long a run counts as alive after its last report. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final Peer UNKNOWN = Peer.of(new MemberRecord.Logs(Run.NONE, Map.of()));
-
-    /** A peer's last report and, by group, the highest term and index that its earlier runs had. */
-    private record Peer(Report last, Map<Long, EntryId> promises) {
-        /** A peer that has not reported since this member started. It counts as asking about all groups, so it is not intact yet. */
-        static Peer of(MemberRecord.Logs logs) {
-            return new Peer(new Report(logs.run(), Run.NONE, Run.NONE, GroupSet.ANY, logs.durable(),
-                    Map.of()), Map.of());
-        }
-    }
+    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null);
 
     private final HostParts host;
     private final MemberFile file;
-    private final Collection<VotingGroup> groups;
-    private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+    private final Map<Long, VotingGroup> groups;
+    private final Map<Long, WitnessedPeer> peers = new ConcurrentHashMap<>();
     /** By peer, until when its accepted run counts as alive. */
     private final Map<Long, Long> aliveUntilNanos = new HashMap<>();
 
     /** @param groups a thread-safe view of the host's groups */
-    public Witness(HostParts host, MemberFile file, Collection<VotingGroup> groups) {
+    public Witness(HostParts host, MemberFile file, Map<Long, VotingGroup> groups) {
         this.host = host;
         this.file = file;
         this.groups = groups;
-        file.saved().logs.forEach((peer, logs) -> peers.put(peer, Peer.of(logs)));
+        file.saved().logs.forEach(
+                (peer, logs) -> peers.put(peer, new WitnessedPeer(peer, groups.values(), logs)));
     }
 
-    /** The last report of {@code peer}; any thread. */
-    public Report lastReport(long peer) {
-        return peers.getOrDefault(peer, UNKNOWN).last();
+    /** The last report of {@code peer} about {@code group}. Without one, the peer counts as asking. Any thread. */
+    public GroupReport lastReport(long peer, long group) {
+        WitnessedPeer known = peers.get(peer);
+        return known == null ? UNKNOWN : known.about(group);
+    }
+
+    WitnessedPeer of(long peer) {
+        return peers.computeIfAbsent(peer,
+                ignored -> new WitnessedPeer(peer, groups.values(),
+                        new MemberRecord.Logs(Run.NONE, Map.of())));
+    }
+
+    /** The peers that report about {@code group}. */
+    List<Long> reporters(long group) {
+        return peers.keySet().stream().filter(peer -> of(peer).reports(group)).toList();
     }
 
     /**
      * Keeps {@code report}. If it names a new run, collects the promises of the previous run. The network's thread must call this before
      * it delivers the connection's next message, which belongs to the new run.
+     *
+     * @return the groups whose reports have changed
      */
-    public void remember(long peer, Report report) {
-        peers.compute(peer, (ignored, known) -> {
-            Peer before = known == null ? UNKNOWN : known;
-            if (before.last().run().equals(report.run())) {
-                return new Peer(report, before.promises());
+    public Set<Long> remember(long peer, Report report) {
+        return of(peer).remember(report);
+    }
+
+    /** Like {@link #remember(long, Report)}, for a page. */
+    public Set<Long> remember(long peer, ReportPage page) {
+        return of(peer).remember(page);
+    }
+
+    /** Keeps the promises that peers have made to a group that has stopped. Any thread. */
+    public void keepPromises(VotingGroup group) {
+        peers.values().forEach(peer -> peer.holdPromise(group));
+    }
+
+    /** Drops all promises in a destroyed group, and this member's loss. Any thread. */
+    public void forget(long group) {
+        peers.values().forEach(peer -> peer.forget(group));
+        file.forget(group);
+    }
+
+    /** Handles the report of an introduction. Answers if the peer asks about a group, or must learn that it is a voter. */
+    public void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
+        if (report.isPaged() && of(peer).lacksPages()) {
+            reply.accept(new PagesWanted());
+        }
+        accept(peer, report, answer -> {
+            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty()) {
+                reply.accept(answer);
             }
-            Map<Long, EntryId> promises = new TreeMap<>(before.promises());
-            before.last().durable()
-                    .forEach((group, id) -> promises.merge(group, id, Acknowledgements::later));
-            groups.forEach(
-                    group -> promises.merge(group.id(), group.acknowledgements().takePromise(peer),
-                            Acknowledgements::later));
-            return new Peer(report, Maps.first(promises, GroupSet.COUNT_MAX));
         });
     }
 
-    /**
-     * Records the run of {@code report} and repairs its losses, if the run is acceptable. Answers if the peer asks about a group, or must
-     * learn that it is a voter.
-     */
-    public void receiveReport(long peer, Report report, Consumer<RecoveryAnswer> reply) {
+    /** Handles and answers {@code page}. */
+    public void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
+        accept(peer, page.report(), answer -> reply.accept(
+                new PageAnswer(page.report().run(), page.number(), of(peer).lacksPages(), answer)));
+    }
+
+    /* Records the run of the report and repairs its losses, if the run is acceptable. */
+    private void accept(long peer, Report report, Consumer<RecoveryAnswer> reply) {
         Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
         boolean isRecorded = known.equals(report.run());
         if (!isRecorded && !known.equals(report.follows()) && !known.equals(Run.NONE)) {
@@ -88,7 +120,7 @@ public final class Witness {
             return;
         }
         aliveUntilNanos.put(peer, host.loops().clock().nanos() + ALIVE_NANOS);
-        groups.forEach(group -> group.maybeRepair(peer, report));
+        withLoss(report).forEach(group -> group.maybeRepair(peer, report.about(group.id())));
         if (isRecorded) {
             answer(peer, report, reply);
         } else if (!file.isFull()) {
@@ -99,69 +131,71 @@ public final class Witness {
         }
     }
 
+    /* A member cannot repair a peer that has another generation of the group. */
+    private List<VotingGroup> withLoss(Report report) {
+        return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
+                .filter(group -> group.isOwn(report.about(group.id()).durable()))
+                .toList();
+    }
+
     private void answer(long peer, Report report, Consumer<RecoveryAnswer> reply) {
-        Map<Long, EntryId> promises = new TreeMap<>();
-        report.asks().named().forEach(group -> promises.put(group,
-                peers.getOrDefault(peer, UNKNOWN).promises().getOrDefault(group, EntryId.ZERO)));
-        Set<Long> voterIn = new TreeSet<>();
-        Set<Long> strangerIn = new TreeSet<>();
-        Map<Long, Electorate> electorates = new TreeMap<>();
-        for (VotingGroup group : groups) {
+        Map<Long, EntryId> promises = new HashMap<>();
+        Set<Long> strangerIn = new HashSet<>();
+        Map<Long, Electorate> electorates = new HashMap<>();
+        int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX;
+        for (long id : new TreeSet<>(report.asks().named())) {
+            VotingGroup group = groups.get(id);
+            if (group != null && !group.parts().standing().electorate().voters().isEmpty()) {
+                Electorate voters = group.parts().standing().electorate();
+                if (voters.index() > report.durable().getOrDefault(id, EntryId.ZERO).index()) {
+                    roomBytes -= Integer.BYTES + Long.BYTES * (2 + voters.voters().size());
+                    if (roomBytes < 0) {
+                        continue; // Without a promise, the peer asks again.
+                    }
+                    electorates.put(id, voters);
+                }
+                if (!group.parts().members().contains(peer)) {
+                    strangerIn.add(id);
+                }
+            }
+            EntryId promise = of(peer).promise(id);
+            promises.put(id, group != null && group.isOutdated(promise) ? EntryId.ZERO : promise);
+        }
+        Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
+        long nowNanos = host.loops().clock().nanos();
+        boolean isAlive = !known.equals(report.run())
+                && aliveUntilNanos.getOrDefault(peer, nowNanos) - nowNanos > 0;
+        reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
+                electorates));
+    }
+
+    private Set<Long> voterIn(long peer, Report report) {
+        Set<Long> voterIn = new HashSet<>();
+        for (VotingGroup group : withLoss(report)) {
             Report.Loss loss = report.losses().get(group.id());
             if (loss != null && !loss.wasVoter() && group.rejoin().leadsVoter(peer)) {
                 voterIn.add(group.id());
             }
-            Electorate voters = group.parts().standing().electorate();
-            if (promises.containsKey(group.id()) && !voters.voters().isEmpty()) {
-                if (!group.parts().members().contains(peer)) {
-                    strangerIn.add(group.id());
-                }
-                if (voters.index() > report.durable().getOrDefault(group.id(), EntryId.ZERO)
-                        .index()) {
-                    electorates.put(group.id(), voters);
-                }
-            }
         }
-        if (!promises.isEmpty() || !voterIn.isEmpty()) {
-            Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
-            long nowNanos = host.loops().clock().nanos();
-            boolean isAlive = !known.equals(report.run())
-                    && aliveUntilNanos.getOrDefault(peer, nowNanos) - nowNanos > 0;
-            reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn,
-                    Maps.first(electorates, RecoveryAnswer.ELECTORATES_MAX)));
-        }
+        return voterIn;
     }
 
     /**
-     * Saves the peers' terms and commit indexes. With them, this member can detect an older copy of a peer's directory even after its own
-     * restart.
+     * Saves the terms and commit indexes of {@code members}, if they have changed. With them, this member can detect an older copy of a
+     * peer's directory even after its own restart.
      */
-    public void save() {
+    public void save(Set<Long> members) {
+        if (file.isFull()) {
+            return;
+        }
         Map<Long, MemberRecord.Logs> logs = new TreeMap<>();
-        peers.forEach((peer, known) -> {
-            if (isWorthSaving(peer, known.last())) {
-                logs.put(peer, new MemberRecord.Logs(known.last().run(), known.last().durable()));
-            }
-        });
+        members.forEach(peer -> of(peer).takeUnsaved().ifPresent(now -> logs.put(peer, now)));
         Set<Long> left = host.peers().left();
-        if (!file.isFull()) {
+        if (!logs.isEmpty() || !Collections.disjoint(left, file.saved().logs.keySet())) {
             file.update(record -> {
                 record.logs.keySet().removeAll(left);
                 record.logs.putAll(logs);
             }, () -> {});
         }
-    }
-
-    /*
-     * A report replaces the saved one only if the peer has finished asking, and has started all shared groups that the saved one names.
-     */
-    private boolean isWorthSaving(long peer, Report report) {
-        MemberRecord.Logs before = file.saved().logs.get(peer);
-        Collection<Long> shared = groups.stream()
-                .filter(group -> group.parts().members().contains(peer)).map(VotingGroup::id)
-                .toList();
-        return report.asks().equals(GroupSet.NONE) && !shared.isEmpty() && (before == null
-                || shared.stream().filter(before.durable()::containsKey)
-                        .allMatch(report.durable()::containsKey));
     }
 }

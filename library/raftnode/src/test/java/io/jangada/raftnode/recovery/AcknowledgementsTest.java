@@ -7,6 +7,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -17,24 +18,24 @@ import org.junit.jupiter.api.Test;
 
 class AcknowledgementsTest {
     private static final long TOKEN = 77;
-    private static final Report ASKS = report(GroupSet.of(Set.of(1L)), Map.of());
-    private static final Report VOTES = report(GroupSet.NONE, Map.of());
+    private static final GroupReport ASKS = report(GroupSet.of(Set.of(1L)), Map.of());
+    private static final GroupReport VOTES = report(GroupSet.NONE, Map.of());
 
     private final Standing standing = new Standing(1, 1, 5, 100,
             ConfState.ofVoters(List.of(1L, 2L, 3L)));
-    private final Acknowledgements acknowledgements = new Acknowledgements(1, standing);
+    private final Acknowledgements acknowledgements = new Acknowledgements(standing);
 
     private static Message ack(long from, long term, long index) {
         return new Message.AppendResponse(from, 1, term, index);
     }
 
-    private static Report lost(long token) {
+    private static GroupReport lost(long token) {
         return report(GroupSet.NONE, Map.of(1L, new Report.Loss(token, true)));
     }
 
-    private static Report report(GroupSet asks, Map<Long, Report.Loss> losses) {
+    private static GroupReport report(GroupSet asks, Map<Long, Report.Loss> losses) {
         return new Report(new Run(1, 1), Run.NONE, Run.NONE, asks, Map.of(1L, EntryId.ZERO),
-                losses);
+                losses).about(1);
     }
 
     /** A late report of a loss must not demote a peer that has already recovered from it. */

@@ -67,6 +67,11 @@ class VotingRightTest {
         }
 
         @Override
+        public boolean hasRecovered(long group) {
+            return false;
+        }
+
+        @Override
         public boolean coversAllGroups() {
             return coversAllGroups;
         }

@@ -48,6 +48,9 @@ public sealed interface PeerMessage {
                 new Kind<>(8, V2, Question.class, Question::read),
                 new Kind<>(9, V2, Answer.class, Answer::read),
                 new Kind<>(10, V3, HostHeartbeat.class, HostHeartbeat::read),
+                new Kind<>(11, V3, ReportPage.class, ReportPage::read),
+                new Kind<>(12, V3, PageAnswer.class, PageAnswer::read),
+                new Kind<>(13, V3, PagesWanted.class, in -> new PagesWanted()),
                 new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
                 new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read)));
 
@@ -153,8 +156,8 @@ public sealed interface PeerMessage {
             Set<Long> voterIn,
             Set<Long> strangerIn, Map<Long, Electorate> electorates) implements PeerMessage {
 
-        /** The most electorates in one answer. The receiver asks again about the groups in which it cannot vote yet. */
-        public static final int ELECTORATES_MAX = 100;
+        /** The room for electorates in one answer. The receiver asks again about the groups that did not fit. */
+        public static final int ELECTORATES_BYTES_MAX = 24 << 10;
         private static final int VOTERS_MAX = 1_000;
 
         public RecoveryAnswer {
@@ -184,6 +187,59 @@ public sealed interface PeerMessage {
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
             return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates);
         }
+    }
+
+    /**
+     * A report about the shared groups that have changed. The sender repeats a page until it has the {@link PageAnswer}.
+     *
+     * @param number counts the pages of this run for this receiver, from 1
+     * @param first the pages from this number on cover all shared groups
+     * @param hasMore whether further groups wait for the next page
+     * @param gone the groups about which the sender no longer reports
+     */
+    record ReportPage(long number, long first, boolean hasMore, Report report,
+            Set<Long> gone) implements PeerMessage {
+
+        public static final int GROUPS_MAX = 500;
+
+        public ReportPage {
+            gone = Set.copyOf(gone);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            report.write(out.int64(number).int64(first).flag(hasMore));
+            out.set(gone, out::int64);
+        }
+
+        private static ReportPage read(FieldReader in) {
+            return new ReportPage(in.int64(), in.int64(), in.flag(), Report.read(in),
+                    in.set(GROUPS_MAX, in::int64));
+        }
+    }
+
+    /**
+     * The sender has the {@link ReportPage} with this {@code number} of the receiver's {@code run}.
+     *
+     * @param lacksPages whether the sender lacks earlier pages; the receiver then reports all shared groups again
+     */
+    record PageAnswer(Run run, long number, boolean lacksPages,
+            RecoveryAnswer answer) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            run.write(out);
+            answer.write(out.int64(number).flag(lacksPages));
+        }
+
+        private static PageAnswer read(FieldReader in) {
+            return new PageAnswer(Run.read(in), in.int64(), in.flag(), RecoveryAnswer.read(in));
+        }
+    }
+
+    /** The receiver's introduction leaves its groups to pages, and the sender lacks some of those. */
+    record PagesWanted() implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {}
     }
 
     /**

@@ -2,10 +2,16 @@
 package io.jangada.raftnode.protocol.internal;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * The part of an introduction that recovery needs. The runs, indexes and losses in it are already on the sender's disk. Immutable.
+ * The part of an introduction or a page that recovery needs. The runs, indexes and losses in it are already on the sender's disk. Immutable.
  *
  * @param run the sender's current run
  * @param follows the sender's run that the receiver has recorded, if the sender's directory remembers it; otherwise {@link Run#NONE}
@@ -30,6 +36,43 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         losses = Map.copyOf(losses);
     }
 
+    /** Whether the sender leaves all groups to its pages. To an earlier release, such a report says that the sender votes nowhere. */
+    public boolean isPaged() {
+        return asks.equals(GroupSet.ANY);
+    }
+
+    /** The same runs, with {@code groups} in place of this report's groups. */
+    public Report with(Map<Long, GroupReport> groups) {
+        Set<Long> asking = new HashSet<>();
+        Map<Long, EntryId> logs = new HashMap<>();
+        Map<Long, Loss> lost = new HashMap<>();
+        groups.forEach((group, report) -> {
+            logs.put(group, report.durable());
+            if (report.asks()) {
+                asking.add(group);
+            }
+            if (report.loss() != null) {
+                lost.put(group, report.loss());
+            }
+        });
+        return new Report(run, follows, known, GroupSet.of(asking), logs, lost);
+    }
+
+    /** The groups that this report names, in a new sorted set. */
+    public Set<Long> groups() {
+        Set<Long> groups = new TreeSet<>(durable.keySet());
+        groups.addAll(asks.named());
+        groups.addAll(losses.keySet());
+        return groups;
+    }
+
+    /** The part about {@code group}. A group that has not started counts as asking. */
+    public GroupReport about(long group) {
+        Loss loss = losses.get(group);
+        return new GroupReport(durable.getOrDefault(group, EntryId.ZERO),
+                loss == null ? !votes(group) : asks.mayContain(group), loss);
+    }
+
     /**
      * Whether the sender has checked that it lost no data in {@code group}. A group that {@code durable} lacks has not started, unless
      * that map is full.
@@ -37,5 +80,21 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
     public boolean votes(long group) {
         return !asks.mayContain(group) && !losses.containsKey(group)
                 && (durable.containsKey(group) || durable.size() >= GroupSet.COUNT_MAX);
+    }
+
+    /** Writes the report of a page. An introduction has other fields between these. */
+    void write(FieldWriter out) {
+        run.write(out);
+        follows.write(out);
+        known.write(out);
+        asks.write(out);
+        out.map(durable, out::entryId);
+        out.map(losses, loss -> out.int64(loss.token()).flag(loss.wasVoter()));
+    }
+
+    static Report read(FieldReader in) {
+        return new Report(Run.read(in), Run.read(in), Run.read(in), GroupSet.read(in),
+                in.map(GroupSet.COUNT_MAX, in::entryId),
+                in.map(GroupSet.COUNT_MAX, () -> new Loss(in.int64(), in.flag())));
     }
 }

@@ -1,0 +1,36 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The groups that met a condition at the last look. It spares each introduction a walk over all groups. Thread-safe: a concurrent map. */
+final class GroupFilter {
+    private final Predicate<GossipGroup> condition;
+    private final Map<Long, GossipGroup> matches = new ConcurrentSkipListMap<>();
+
+    GroupFilter(Predicate<GossipGroup> condition) {
+        this.condition = condition;
+    }
+
+    /** Tests {@code group} again; it is null if the host no longer has it. */
+    void look(long id, @Nullable GossipGroup group) {
+        if (group != null && condition.test(group)) {
+            matches.put(id, group);
+        } else {
+            matches.remove(id);
+        }
+    }
+
+    /** The groups that still meet the condition, by rising number. */
+    Stream<GossipGroup> stream() {
+        return matches.values().stream().filter(condition);
+    }
+
+    boolean isEmpty() {
+        return stream().findFirst().isEmpty();
+    }
+}
