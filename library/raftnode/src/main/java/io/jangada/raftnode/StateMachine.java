@@ -17,8 +17,9 @@ import java.util.List;
  * that lags.
  *
  * <p>One thread at a time calls it. The thread that starts the group calls {@link #recover},
- * {@link #initialize} and the first {@link #restore}; the apply loop makes all later calls. If
- * other threads read the state, the state machine must synchronize these reads itself.
+ * {@link #initialize} and the first {@link #restore}; the apply loop makes the later calls. A restore may come from a
+ * background thread: see {@link RaftHostBuilder#applyThreads}. If other threads read the state, the state machine must synchronize these
+ * reads itself. After a crash in {@link #restoreFiles}, the starting thread repeats that call, or persists a snapshot.
  * {@link RaftHost#startFrom} first recovers, restores, applies and takes a snapshot on the starting
  * thread, and then starts the group as usual.
  *
@@ -75,7 +76,7 @@ public interface StateMachine<R> {
     /**
      * Returns the current state. A background thread uses it while this state machine continues.
      * This call must be cheap. While the host writes one persisted snapshot to a file, it may take
-     * and persist the next one.
+     * and persist the next one. A restore may also come while a snapshot is open.
      */
     StateSnapshot snapshot();
 

@@ -23,6 +23,7 @@ class PagesTest {
     @CsvSource({
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
         "docs/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/state-on-disk.md, etcd/server/src/test/java/io/jangada/examples/RocksCounter.java",
         "docs/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
         "docs/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
     void everyBlockOnThePageIsInTheTest(String page, String source) throws IOException {
