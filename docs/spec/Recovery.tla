@@ -16,12 +16,15 @@ The guards. Without any one of them TLC finds two leaders of a term, a committed
   token     Only the change that names this loss ends it. An old change of the same kind does not.
   batch     A member writes new entries and the commit index that came with them at once.
   tell      A candidate and the voters that it asks tell each other what is committed.
+  withhold  A member that does not vote acknowledges nothing to a peer that may still have an older report of the group.
+  redraw    Each start of a group draws a new token, also within one run of its host.
 
 What the model leaves out:
   - An action reads one member and changes another, as a message does that arrives at once. A message that is lost is an action that does
     not happen. Votes and acknowledgements still count after their sender has lost its disk.
   - All running peers answer a member that asks. The program waits only a moment for those beyond a majority.
   - An older copy is from an earlier run. The program also finds most copies from the same run, by the promises that peers remember.
+  - There is one group. Groups share only the runs of their hosts, and each asks for itself.
   - A change adds or takes one voter. There are no joint configurations and no snapshots, and no member begins a group alone.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
@@ -29,14 +32,14 @@ EXTENDS Naturals, Sequences, FiniteSets, TLC
 CONSTANTS
     Members,     \* voters and learners
     Nobody,
-    Faults,      \* some of "crash", "wipe", "copy", "damage"
+    Faults,      \* some of "crash", "wipe", "copy", "damage", "restart", "discard"
     Guards,      \* those that hold
     Calms,       \* whether the faults may end, for the property SomebodyLeads
     Commands,    \* whether clients propose commands behind a change that is not committed yet
     TermMax, LogMax, FaultsMax,
     ChangesMax   \* by an operator; those of a recovery do not count
 
-ASSUME Guards \subseteq {"ask", "record", "damage", "abstain", "discount", "token", "batch", "tell"}
+ASSUME Guards \subseteq {"ask", "record", "damage", "abstain", "discount", "token", "batch", "tell", "withhold", "redraw"}
 
 VARIABLES
     disk,       \* what is durable at each member
@@ -45,15 +48,17 @@ VARIABLES
     votes,      \* that a candidate has in its term
     leads,      \* whether a member leads its term
     acked,      \* how far the log of each member matches, as a leader knows
+    drawn,      \* the token of each member's last start of the group
+    unaware,    \* for each member, the peers that still have a report of its earlier start, and would count it
     copy,       \* of a disk, made before its member was started last
     calm,       \* empty while there are faults; then the members that run and are connected for good
     faults, changes,
     \* History, which no member reads:
     committed,  \* the entries that were ever committed, by index
-    lostIn      \* the run that began with a member's last loss; 0 if it has had none
+    lostIn      \* the start that began with a member's last loss; 0 if it has had none
 
 volatile == <<state, applied, votes, leads, acked>>
-world == <<copy, calm, faults, lostIn>>
+world == <<copy, calm, faults, lostIn, drawn, unaware>>
 vars == <<disk, volatile, world, changes, committed>>
 
 Max(S) == CHOOSE x \in S : \A y \in S : y <= x
@@ -67,7 +72,7 @@ IsUpToDate(one, other) ==
 (* Each entry names the voters; the others are learners. An entry that ends a recovery has the token of the loss, else 0. *)
 Entry(term, voters, token) == [term |-> term, voters |-> voters, token |-> token]
 
-(* The first entry comes from a member's flags. Runs have numbers that no other run has, and the token of a loss is its run. *)
+(* The first entry comes from a member's flags. Each start has a number of its own, which names its run and is its token. *)
 Blank == [term |-> 1, vote |-> Nobody, log |-> <<Entry(1, Members, 0)>>, commit |-> 1,
           runs |-> {}, hasLoss |-> FALSE, known |-> [p \in Members |-> 0]]
 NoCopy == [of |-> Nobody, disk |-> Blank]
@@ -81,7 +86,7 @@ Doubts(p, m) == disk[p].known[m] \notin disk[m].runs \cup {0}
 
 (* Whether the entries of the log up to the index end the present loss of m. *)
 Promotes(log, index, m) == \E i \in 1..index :
-    IF "token" \in Guards THEN log[i].token = Run(m) ELSE log[i].token # 0
+    IF "token" \in Guards THEN log[i].token = drawn[m] ELSE log[i].token # 0
 
 MayVote(m) ==
     \/ state[m] = "VOTING"
@@ -90,7 +95,9 @@ MayVote(m) ==
 MayCampaign(m) == MayVote(m) /\ ~leads[m] /\ applied[m] = Commit(m) /\ m \in Voters(m)
 Counts(l, m) ==
     \/ state[m] = "VOTING"
-    \/ state[m] = "LOST_DATA" /\ (m \notin Voters(l) \/ Promotes(disk[l].log, applied[l], m) \/ "discount" \notin Guards)
+    \/ l \in unaware[m] /\ "withhold" \notin Guards
+    \/ /\ l \notin unaware[m] /\ state[m] = "LOST_DATA"
+       /\ (m \notin Voters(l) \/ Promotes(disk[l].log, applied[l], m) \/ "discount" \notin Guards)
 
 Init ==
     LET leader == CHOOSE m \in Members : TRUE IN
@@ -101,6 +108,7 @@ Init ==
     /\ leads = [m \in Members |-> m = leader]
     /\ acked = [m \in Members |-> NoAcks]
     /\ copy = NoCopy /\ calm = {} /\ faults = 0 /\ changes = 0
+    /\ drawn = [m \in Members |-> 1] /\ unaware = [m \in Members |-> {}]
     /\ committed = Blank.log
     /\ lostIn = [m \in Members |-> 0]
 
@@ -217,30 +225,48 @@ Ask(m) ==
             ELSE disk[p]]
     /\ UNCHANGED <<applied, votes, leads, acked, world, changes, committed>>
 
+(* A page of m reaches p, and p confirms it. *)
+Confirm(p, m) ==
+    /\ p \in unaware[m]
+    /\ unaware' = [unaware EXCEPT ![m] = @ \ {p}]
+    /\ UNCHANGED <<disk, volatile, copy, calm, faults, lostIn, drawn, changes, committed>>
+
 (* The leader makes a member that has lost data a learner, and a voter again once it has caught up. *)
 Rejoin(l, m) ==
-    /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l # m /\ ~Promotes(disk[l].log, applied[l], m)
+    /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l \notin unaware[m] \cup {m} /\ ~Promotes(disk[l].log, applied[l], m)
     /\ IF m \in Voters(l)
        THEN Propose(l, Voters(l) \ {m}, 0)
-       ELSE disk[m].log = disk[l].log /\ Propose(l, Voters(l) \cup {m}, Run(m))
+       ELSE disk[m].log = disk[l].log /\ Propose(l, Voters(l) \cup {m}, drawn[m])
     /\ UNCHANGED <<volatile, world, changes, committed>>
 
 ------------------------------------------------------------------------------------------------------------------------------------------
 (* Faults *)
 
-(* The member starts on the disk d, and applies its log again. *)
-Start(m, d, loses) ==
+(* The group starts on the disk d, and applies its log again. A new run introduces itself first on each connection; a page may be late. *)
+StartGroup(m, d, loses, isNewRun) ==
     LET run == faults + 2 IN
     /\ faults < FaultsMax
     /\ loses => \A p \in Members \ {m} : state[p] = "VOTING" \* one member at a time
     /\ faults' = faults + 1
     /\ lostIn' = [lostIn EXCEPT ![m] = IF loses THEN run ELSE @]
-    /\ disk' = [disk EXCEPT ![m] = [d EXCEPT !.runs = @ \cup {run}]]
+    /\ disk' = [disk EXCEPT ![m] = IF isNewRun THEN [d EXCEPT !.runs = @ \cup {run}] ELSE d]
+    /\ drawn' = [drawn EXCEPT ![m] = IF isNewRun \/ "redraw" \in Guards THEN run ELSE @]
+    /\ unaware' = [unaware EXCEPT ![m] = IF isNewRun THEN {} ELSE Members \ {m}]
     /\ state' = [state EXCEPT ![m] = IF d.hasLoss THEN "LOST_DATA" ELSE "ASKING"]
     /\ applied' = [applied EXCEPT ![m] = 1]
     /\ acked' = [acked EXCEPT ![m] = NoAcks]
     /\ Follow(m)
     /\ UNCHANGED <<calm, changes, committed>>
+
+Start(m, d, loses) == StartGroup(m, d, loses, TRUE)
+
+(* The program stops the group and starts it again, while the host runs on. *)
+Restart(m) == "restart" \in Faults /\ StartGroup(m, disk[m], FALSE, FALSE) /\ UNCHANGED copy
+
+(* The same, but the program discards the group's data in between. The host records that as a loss. *)
+Discard(m) ==
+    /\ "discard" \in Faults /\ copy' = NoCopy
+    /\ StartGroup(m, [Blank EXCEPT !.runs = disk[m].runs, !.known = disk[m].known, !.hasLoss = TRUE], TRUE, FALSE)
 
 Crash(m) ==
     /\ "crash" \in Faults /\ Start(m, disk[m], FALSE)
@@ -272,7 +298,7 @@ Calm == \E S \in SUBSET Members :
     /\ calm' = S
     /\ votes' = [m \in Members |-> {}] /\ leads' = [m \in Members |-> FALSE] /\ acked' = [m \in Members |-> NoAcks]
     /\ disk' = [m \in Members |-> [disk[m] EXCEPT !.term = 1, !.vote = Nobody]] \* Elect takes a new term: these make no difference.
-    /\ UNCHANGED <<state, applied, copy, faults, lostIn, changes, committed>>
+    /\ UNCHANGED <<state, applied, copy, faults, lostIn, drawn, unaware, changes, committed>>
 
 (* With pre-votes and random timeouts, a member that a majority would vote for is elected in the end. *)
 Elect(m) ==
@@ -287,8 +313,8 @@ Settle == \E m \in calm :
 
 Storm == \E m \in Members :
     \/ Campaign(m) \/ Win(m) \/ Advance(m) \/ Apply(m) \/ Ask(m) \/ Command(m)
-    \/ Crash(m) \/ Wipe(m) \/ RollBack(m) \/ Damage(m)
-    \/ \E p \in Members : Vote(m, p) \/ Replicate(p, m) \/ Tell(p, m) \/ Change(p, m) \/ Rejoin(p, m)
+    \/ Crash(m) \/ Wipe(m) \/ RollBack(m) \/ Damage(m) \/ Restart(m) \/ Discard(m)
+    \/ \E p \in Members : Vote(m, p) \/ Replicate(p, m) \/ Tell(p, m) \/ Change(p, m) \/ Rejoin(p, m) \/ Confirm(p, m)
 
 Next == Settle \/ (calm = {} /\ (Storm \/ Calm))
 

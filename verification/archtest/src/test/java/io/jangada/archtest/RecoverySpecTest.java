@@ -42,7 +42,8 @@ class RecoverySpecTest {
     @ParameterizedTest
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @ValueSource(strings = {"LogMax = 4, FaultsMax = 2, ChangesMax = 0",
-        "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}"})
+        "LogMax = 4, ChangesMax = 3, Faults = {\"crash\"}",
+        "LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {\"restart\",\"discard\"}"})
     void largerModelsAreSafe(String bounds) throws Exception {
         assertThat(check(with(model("Recovery.cfg"), bounds))).contains(HOLDS);
     }
@@ -58,6 +59,8 @@ class RecoverySpecTest {
             discount; ChangesMax = 0;                                               NothingCommittedIsLost
             token;    LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {"wipe"}; OneLeaderATerm
             batch;    LogMax = 4, ChangesMax = 3, Faults = {"crash"};               NothingCommittedIsLost
+            withhold; ChangesMax = 0, Faults = {"discard"};                         NothingCommittedIsLost
+            redraw;   LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {"discard"}; OneLeaderATerm
             """)
     void withoutAGuardSomethingIsLost(String guard, String bounds, String broken) throws Exception {
         /* Else TLC would stop at the first vote that must not count, before the damage is done. */
