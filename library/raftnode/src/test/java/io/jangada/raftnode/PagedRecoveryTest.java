@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -172,7 +173,7 @@ class PagedRecoveryTest {
 
     @Test
     @Tag("thorough")
-    void aHostWithManyGroupsVotesAfterARestartAndRecoversAfterAWipe() throws IOException {
+    void aHostWithManyGroupsVotesAfterARestartAndRecoversFromLosses() throws IOException {
         startAll(MANY);
         crash(3);
         sent.clear();
@@ -183,9 +184,21 @@ class PagedRecoveryTest {
                 .isLessThan(15 * MANY);
         assertThat(losses()).isEmpty();
 
+        findsAnOlderCopyOfTheLastGroupAfterAllHaveRestarted();
         wipe(3, MANY);
         assertThat(losses()).hasSize(MANY);
         assertIdle();
+    }
+
+    private void findsAnOlderCopyOfTheLastGroupAfterAllHaveRestarted() throws IOException {
+        run(4);
+        MemoryDisk copy = cluster.disk(3).afterCrash();
+        write(MANY);
+        run(10);
+        LongStream.of(1, 2, 3).forEach(this::crash);
+        cluster.disks.put(3L, copy);
+        startAll(MANY);
+        assertThat(losses()).containsExactly((long) MANY);
     }
 
     private void assertIdle() {

@@ -11,6 +11,7 @@ import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,10 @@ public final class MemberFile implements Losses {
             }
             return MemberRecord.blank(identity);
         }
+    }
+
+    Path path() {
+        return file.path();
     }
 
     /** The record as it is on the disk. Callers must not change it. */

@@ -33,7 +33,10 @@ public final class MemberRecord {
      * recover.
      */
     static final int LOSSES_MAX = 512;
-    /** The most logs of peers in a record. Each peer gets an equal share, for its groups with the lowest numbers. */
+    /**
+     * The most logs of peers in a record. Each peer gets an equal share, for its groups with the lowest numbers. If that is too small,
+     * {@link PeerLogsFile} has all.
+     */
     static final int LOGS_MAX = 1_000;
 
     /** By group, the term and the commit index that a peer has reported, up to its {@code run}. */

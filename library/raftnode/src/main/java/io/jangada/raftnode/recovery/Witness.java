@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Remembers the runs and the promises of the peers, and answers their reports; {@link LossCheck} is the side that asks. It accepts a
@@ -36,18 +37,27 @@ public final class Witness {
 
     private final HostParts host;
     private final MemberFile file;
+    private final PeerLogsFile logsFile;
     private final Map<Long, VotingGroup> groups;
     private final Map<Long, WitnessedPeer> peers = new ConcurrentHashMap<>();
     /** By peer, until when its accepted run counts as alive. */
     private final Map<Long, Long> aliveUntilNanos = new HashMap<>();
+    private boolean usesLogsFile;
 
     /** @param groups a thread-safe view of the host's groups */
     public Witness(HostParts host, MemberFile file, Map<Long, VotingGroup> groups) {
         this.host = host;
         this.file = file;
         this.groups = groups;
-        file.saved().logs.forEach(
-                (peer, logs) -> peers.put(peer, new WitnessedPeer(peer, groups.values(), logs)));
+        logsFile = new PeerLogsFile(host.disk(), file.path().resolveSibling(PeerLogsFile.NAME));
+        Map<Long, Map<Long, EntryId>> more = logsFile.read(file.saved());
+        usesLogsFile = !more.isEmpty();
+        file.saved().logs.forEach((peer, logs) -> {
+            Map<Long, EntryId> all = new HashMap<>(more.getOrDefault(peer, Map.of()));
+            all.putAll(logs.durable());
+            peers.put(peer, new WitnessedPeer(peer, groups.values(),
+                    new MemberRecord.Logs(logs.run(), all)));
+        });
     }
 
     /** The last report of {@code peer} about {@code group}. Without one, the peer counts as asking. Any thread. */
@@ -191,11 +201,23 @@ public final class Witness {
         Map<Long, MemberRecord.Logs> logs = new TreeMap<>();
         members.forEach(peer -> of(peer).takeUnsaved().ifPresent(now -> logs.put(peer, now)));
         Set<Long> left = host.peers().left();
-        if (!logs.isEmpty() || !Collections.disjoint(left, file.saved().logs.keySet())) {
+        if (!logs.isEmpty() || logsFile.hasFailed()
+                || !Collections.disjoint(left, file.saved().logs.keySet())) {
             file.update(record -> {
                 record.logs.keySet().removeAll(left);
                 record.logs.putAll(logs);
-            }, () -> {});
+            }, this::saveRemainingLogs);
+        }
+    }
+
+    private void saveRemainingLogs() {
+        MemberRecord record = file.saved();
+        record.logs.forEach((peer, logs) -> usesLogsFile |= of(peer)
+                .settledCount() > MemberRecord.LOGS_MAX / record.logs.size());
+        if (usesLogsFile) {
+            host.fileWork()
+                    .execute(() -> logsFile.write(record.run(), () -> record.logs.keySet().stream()
+                            .collect(Collectors.toMap(peer -> peer, peer -> of(peer).settled()))));
         }
     }
 }

@@ -51,7 +51,7 @@ final class WitnessedPeer {
         this.groups = groups;
         run = saved.run();
         promises = new HashMap<>(saved.durable());
-        settled = new HashMap<>(saved.durable());
+        settled = new TreeMap<>(saved.durable());
     }
 
     GroupReport about(long group) {
@@ -161,12 +161,20 @@ final class WitnessedPeer {
         isSaved &= settled.remove(group) == null;
     }
 
-    /** The logs to save; empty if they have not changed since the last call. */
+    /** The logs for the member's record; empty if they have not changed since the last call. */
     synchronized Optional<MemberRecord.Logs> takeUnsaved() {
         if (isSaved) {
             return Optional.empty();
         }
         isSaved = true;
-        return Optional.of(new MemberRecord.Logs(run, new TreeMap<>(settled)));
+        return Optional.of(new MemberRecord.Logs(run, Maps.first(settled, MemberRecord.LOGS_MAX)));
+    }
+
+    synchronized int settledCount() {
+        return settled.size();
+    }
+
+    synchronized Map<Long, EntryId> settled() {
+        return new HashMap<>(settled);
     }
 }

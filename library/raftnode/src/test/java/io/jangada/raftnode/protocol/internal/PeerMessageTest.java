@@ -11,8 +11,10 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.raftnode.wire.internal.MessageTable.Kind;
@@ -169,6 +171,19 @@ class PeerMessageTest {
     void theLargestIntroductionFitsAndALargerOneIsIgnored() {
         assertFits(introductionOf(GroupSet.COUNT_MAX));
         assertThat(PeerMessage.decode(introductionOf(GroupSet.COUNT_MAX + 1).encode())).isEmpty();
+    }
+
+    @Test
+    void theLargestPageAndTheLargestAnswerFit() {
+        assertFits(new ReportPage(9, 2, true, REPORT.with(byGroup(ReportPage.GROUPS_MAX,
+                new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true)))), Set.of(-1L)));
+        Set<Long> all = Set.copyOf(numbers(GroupSet.COUNT_MAX));
+        int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
+        assertFits(new PageAnswer(new Run(1, 2), 9, true,
+                new RecoveryAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
+                        Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
+                        byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
+                                new Electorate(1, Set.of(1L))))));
     }
 
     @Test
