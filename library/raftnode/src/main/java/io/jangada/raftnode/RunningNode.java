@@ -149,7 +149,8 @@ final class RunningNode<R> {
                 new GuardedLoop(host.nodeLoop()::executeInPlace, stopped::get, this::fail,
                         this::wake),
                 host.applyPool().newLoop(stopped::get, this::fail), this::fail);
-        ticker = new Ticker(host.nodeLoop(), host.loops().clock(), parts.nodeLoop(), config.tick(),
+        ticker = new Ticker(host.nodeLoop(), host.loops().clock(),
+                new GuardedLoop(liveness.ticks(), stopped::get, this::fail), config.tick(),
                 this::ticked);
         proposer = new Proposer<>(parts, this::coreTerm, ticker, stopped::get);
         forwarded = new Forwarded(config.group(), host.memberId(), host.network(), parts.nodeLoop(),
@@ -205,7 +206,10 @@ final class RunningNode<R> {
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
         reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
-        firstElection = new FirstElection(config, host.memberId(), sleep::runsOn,
+        firstElection = new FirstElection(config, host.memberId(),
+                peer -> host.network().isConnected(peer)
+                        && (!sleep.isPossible() || (sleep.isPresent(peer)
+                                && introductions.recovery().isIntact(votingGroup, peer))),
                 FirstElection.Core.of(node));
         membership = new Membership(parts, node, ticker,
                 peer -> host.network().isConnected(peer)
@@ -443,6 +447,9 @@ final class RunningNode<R> {
 
     private void lookForFirstElection(long now) {
         if (votingGroup.votingRight().votes()) {
+            if (sleep.isPossible()) {
+                firstElection.skipNoTicks();
+            }
             firstElection.look(now, sleep.likelyLeader(), parts.standing().confState());
         }
     }

@@ -125,6 +125,13 @@ public final class FirstElection {
         }
     }
 
+    /** Leaves out step 3. If the hosts tell each other who leads, that step would only let the timeouts race the first candidate. */
+    public void skipNoTicks() {
+        if (preVote) {
+            ticksToSkip = 0;
+        }
+    }
+
     private void hurry(ConfState voters) {
         if (ticksToSkip > 0) {
             int ticks = Math.min(ticksToSkip, TICKS_AT_ONCE);

@@ -4,6 +4,7 @@ package io.jangada.raftnode.liveness;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.HostHeartbeat;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
@@ -39,6 +40,7 @@ public final class Liveness {
 
     private final HostParts host;
     private final GroupClock clock;
+    private final TickQueue ticks;
     private final Unknown unknown;
     private final Map<Long, Sleep> groups = new HashMap<>();
     private final Map<Long, PeerHost> peers = new TreeMap<>();
@@ -55,6 +57,7 @@ public final class Liveness {
         this.host = host;
         this.unknown = unknown;
         clock = new GroupClock(host.loops().clock());
+        ticks = new TickQueue(host.nodeLoop(), host.loops().clock());
         lastTableId = run;
         phaseNanos = run >>> Integer.SIZE;
     }
@@ -62,6 +65,11 @@ public final class Liveness {
     /** The clock of all groups. The heartbeats check it for suspensions, since sleeping groups do not. Any thread. */
     public GroupClock clock() {
         return clock;
+    }
+
+    /** Runs the ticks of the groups that are awake. Any thread may call this accessor. */
+    public TickQueue ticks() {
+        return ticks;
     }
 
     /** Takes the heartbeat of {@code peer}. Any thread. */

@@ -19,7 +19,7 @@ import java.util.Map;
  * <pre>
  * a leader          a majority follows it, and each peer that runs the group follows it and has its whole log
  * a follower        its leader's host is alive, and says that it leads in this term
- * without a leader  no peer runs the group
+ * without a leader  it cannot win an election: it may not vote, or no peer runs the group
  * </pre>
  *
  * <p>Each task of the group wakes it, and so does each change of a peer's {@link Row}. Safety does not depend on this class. To the core,
@@ -87,7 +87,7 @@ public final class Sleep {
         BasicStatus status = core.basicStatus();
         Row own = ownRow(status, votes);
         rows.tell(own);
-        if (isIdle && isSettled(status) && peersAllowSleep(own, status)) {
+        if (isIdle && isSettled(status) && peersAllowSleep(own, status, votes)) {
             ticker.sleep();
             parts.standing().asleep(true);
         } else {
@@ -122,13 +122,17 @@ public final class Sleep {
         return status.applied() == status.last().index() && status.transferTarget() == 0;
     }
 
-    private boolean peersAllowSleep(Row own, BasicStatus status) {
+    private boolean peersAllowSleep(Row own, BasicStatus status, boolean votes) {
         return switch (own.state()) {
             case LEADS -> allFollow(status.last().index());
             case FOLLOWS -> true;
-            case WAITS, ABSENT -> core.leader() == 0 && !parts.standing().isMajority(this::isSelf)
-                    && rows.recipients().stream().allMatch(peer -> row(peer).isAbsent());
+            case WAITS, ABSENT -> core.leader() == 0 && (!votes || isCutOff());
         };
+    }
+
+    private boolean isCutOff() {
+        return rows.recipients().stream().noneMatch(this::isPresent)
+                && !parts.standing().isMajority(this::isSelf);
     }
 
     private boolean allFollow(long lastIndex) {
@@ -188,9 +192,9 @@ public final class Sleep {
         }
     }
 
-    /** Whether {@code peer} is connected and, as far as this host can know, runs the group. */
-    public boolean runsOn(long peer) {
-        return (!liveness.isOn() || isPresent(peer)) && parts.host().network().isConnected(peer);
+    /** Whether the hosts exchange rows. Otherwise the group never sleeps, and no peer is {@linkplain #isPresent present}. */
+    public boolean isPossible() {
+        return liveness.isOn();
     }
 
     /** The leader that the core knows, or else a peer that says that it leads; 0 if there is none. */
@@ -206,7 +210,8 @@ public final class Sleep {
         return 0;
     }
 
-    private boolean isPresent(long member) {
+    /** Whether {@code member} is alive, and runs the group. */
+    public boolean isPresent(long member) {
         return isSelf(member) || !row(member).isAbsent();
     }
 

@@ -23,7 +23,7 @@ public final class Ticker {
      * Stays at 0 until {@link #start}.
      *
      * @param timer the node loop
-     * @param loop the node loop, guarded for the group
+     * @param loop the host's {@link TickQueue}, guarded for the group
      * @param ticked receives the number of each tick, on the loop
      */
     public Ticker(EventLoop timer, Clock clock, Executor loop, Duration tick, LongConsumer ticked) {

@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.loops;
+
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs the due ticks of a host's groups in small batches, between the node loop's other tasks. If thousands of ticks went first, each step
+ * of an election would wait for all of them, and the elections would time out again and again. So on an overloaded host the groups' time
+ * slows down, while their messages stay quick. Belongs to the node loop.
+ */
+public final class TickQueue implements Executor {
+    static final int BATCH_MAX = 64;
+    /** The pause after a batch, as a multiple of its duration. Ticks therefore take about a quarter of the time of an overloaded loop. */
+    private static final int PAUSE_FACTOR = 3;
+    /** A batch that the collector or the system has interrupted must not cause a long pause. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
+
+    private final EventLoop loop;
+    private final Clock clock;
+    private final ArrayDeque<Runnable> due = new ArrayDeque<>();
+    private boolean isScheduled;
+
+    public TickQueue(EventLoop loop, Clock clock) {
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    @Override
+    public void execute(Runnable tick) {
+        due.add(tick);
+        if (!isScheduled) {
+            isScheduled = true;
+            queueBatch();
+        }
+    }
+
+    private void queueBatch() {
+        loop.executeInPlace(this::runBatch);
+    }
+
+    private void runBatch() {
+        long begunNanos = clock.nanos();
+        try {
+            for (int i = 0; i < BATCH_MAX && !due.isEmpty(); i++) {
+                due.remove().run();
+            }
+        } finally {
+            isScheduled = !due.isEmpty();
+            if (isScheduled) {
+                loop.schedule(this::queueBatch,
+                        Math.min(PAUSE_NANOS_MAX, PAUSE_FACTOR * (clock.nanos() - begunNanos)));
+            }
+        }
+    }
+}

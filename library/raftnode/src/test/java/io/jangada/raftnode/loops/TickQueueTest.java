@@ -1,0 +1,49 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.loops;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.VirtualEventLoops;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class TickQueueTest {
+    private static final int TICKS = 10 * TickQueue.BATCH_MAX;
+
+    private final VirtualEventLoops loops = new VirtualEventLoops();
+    private final EventLoop loop = loops.loop("node", thrown -> {
+        throw new AssertionError(thrown);
+    });
+    private final List<Integer> ticked = new ArrayList<>();
+
+    @Test
+    void aTaskWaitsForOneBatchAndAllTicksRunInOrder() {
+        TickQueue queue = new TickQueue(loop, loops.clock());
+        List<Integer> beforeTask = new ArrayList<>();
+        loop.execute(() -> {
+            IntStream.range(0, TICKS).forEach(group -> queue.execute(() -> ticked.add(group)));
+            loop.execute(() -> beforeTask.addAll(ticked));
+        });
+
+        loops.runFor(Duration.ofMillis(1));
+
+        assertThat(beforeTask).hasSize(TickQueue.BATCH_MAX);
+        assertThat(ticked).hasSize(TICKS).isSorted();
+    }
+
+    @Test
+    void slowTicksLeaveTheLoopThreeTimesTheirDuration() {
+        TickQueue queue = new TickQueue(loop,
+                () -> Duration.ofMillis(ticked.size() / TickQueue.BATCH_MAX).toNanos());
+        loop.execute(() -> IntStream.range(0, TICKS)
+                .forEach(group -> queue.execute(() -> ticked.add(group))));
+
+        loops.runFor(Duration.ofMillis(7));
+
+        assertThat(ticked).hasSize(3 * TickQueue.BATCH_MAX);
+    }
+}
