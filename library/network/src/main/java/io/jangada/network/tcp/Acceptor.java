@@ -66,6 +66,7 @@ final class Acceptor {
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger snapshots = new AtomicInteger();
     private final LoggedReasons refusals;
+    private final TransferLevels levels;
     private final PeerHooks hooks;
 
     Acceptor(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
@@ -73,6 +74,7 @@ final class Acceptor {
         this.identity = identity;
         this.limits = limits;
         this.runtime = runtime;
+        this.levels = new TransferLevels(runtime.clock());
         this.channels = channels;
         this.peers = peers;
         this.listener = listener;
@@ -343,6 +345,6 @@ final class Acceptor {
         }
         connection.watch(limits.times().snapshotStallMillis());
         return new SnapshotReceive(connection, identity, from, listener, limits,
-                connection.loop(), runtime.blocking(), snapshots::decrementAndGet);
+                connection.loop(), runtime.blocking(), snapshots::decrementAndGet, levels);
     }
 }

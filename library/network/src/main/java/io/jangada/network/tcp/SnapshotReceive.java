@@ -38,6 +38,7 @@ final class SnapshotReceive implements Conversation {
     private final EventLoop loop;
     private final SerialTasks tasks;
     private final Runnable onClosed;
+    private final TransferLevels levels;
 
     private boolean begun;
     /** Whether the sender knows where to begin, so that parts may arrive. */
@@ -54,7 +55,7 @@ final class SnapshotReceive implements Conversation {
 
     SnapshotReceive(Connection connection, TcpIdentity identity, long from,
             NetworkListener listener, TcpLimits limits, EventLoop loop, Executor blocking,
-            Runnable onClosed) {
+            Runnable onClosed, TransferLevels levels) {
         this.connection = connection;
         this.identity = identity;
         this.from = from;
@@ -65,6 +66,7 @@ final class SnapshotReceive implements Conversation {
         this.loop = loop;
         this.tasks = new SerialTasks(blocking);
         this.onClosed = onClosed;
+        this.levels = levels;
     }
 
     @Override
@@ -170,7 +172,7 @@ final class SnapshotReceive implements Conversation {
     }
 
     private void answer(boolean accepted, String reason) {
-        LOG.log(accepted ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+        LOG.log(levels.of(accepted ? System.Logger.Level.INFO : System.Logger.Level.WARNING, group),
                 () -> "snapshot bytes=" + totalBytes + " from peer=" + Long.toHexString(from)
                         + ": " + reason);
         onLoop(() -> {

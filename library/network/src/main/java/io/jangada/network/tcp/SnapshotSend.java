@@ -31,6 +31,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
     private final EventLoop loop;
     private final Executor blocking;
     private final Pace pace;
+    private final TransferLevels levels;
     private final long totalBytes;
 
     private @Nullable Connection connection;
@@ -52,7 +53,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
 
     SnapshotSend(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered, TcpLimits limits, EventLoop loop, Executor blocking,
-            Pace pace) {
+            Pace pace, TransferLevels levels) {
         this.group = group;
         this.message = message;
         this.source = source;
@@ -61,6 +62,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         this.loop = loop;
         this.blocking = blocking;
         this.pace = pace;
+        this.levels = levels;
         this.totalBytes = source.totalBytes();
     }
 
@@ -278,7 +280,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
             return;
         }
         finished = true;
-        LOG.log(success ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+        LOG.log(levels.of(success ? System.Logger.Level.INFO : System.Logger.Level.WARNING, group),
                 () -> "snapshot index=" + message.snapshot().index() + " bytes=" + totalBytes
                         + " to peer=" + Long.toHexString(message.to()) + ": " + reason);
         Connection current = connection;

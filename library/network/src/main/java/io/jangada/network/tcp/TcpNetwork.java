@@ -67,6 +67,7 @@ public final class TcpNetwork implements Network {
             true);
     private final TcpOptions options;
     private final Pace pace;
+    private final TransferLevels levels;
     private final Dialer dialer;
     private final AtomicInteger snapshots = new AtomicInteger();
     private final Set<SnapshotSend> sending = ConcurrentHashMap.newKeySet();
@@ -104,6 +105,7 @@ public final class TcpNetwork implements Network {
         this.listen = List.copyOf(listen);
         this.limits = limits;
         this.runtime = runtime;
+        this.levels = new TransferLevels(runtime.clock());
         this.pace = new Pace(limits.snapshots().bytesPerSecondMax());
         this.options = options;
         this.dialer = new Dialer(identity, limits, runtime, channels, options, Names.SYSTEM);
@@ -184,7 +186,7 @@ public final class TcpNetwork implements Network {
         var loop = runtime.loops().next();
         var ending = new SnapshotEnding(delivered);
         var send = new SnapshotSend(group, message, source, ending, limits, loop,
-                runtime.blocking(), pace);
+                runtime.blocking(), pace, levels);
         ending.send = send;
         sending.add(send);
         send.start(dialer, peer.get());
