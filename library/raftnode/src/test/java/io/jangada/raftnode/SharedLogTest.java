@@ -138,6 +138,30 @@ final class SharedLogTest {
         assertThat(seldom).filteredOn(node -> node.status().firstIndex() > 2).hasSizeLessThan(3);
     }
 
+    @Test
+    void aGroupSleepsWhileItKeepsItsLogForAMemberAndCutsItAfterwards() throws IOException {
+        cluster = Cluster.of(3, group -> group.limits(Cluster.LIMITS.withLogBytesMax(200_000)));
+        for (long id = 1; id <= 3; id++) {
+            cluster.startGroup(id, 2, GroupStart.NEW);
+        }
+        cluster.loops.runFor(Duration.ofSeconds(5));
+        long leader = cluster.awaitLeader();
+        long away = leader % 3 + 1;
+        cluster.stop(away);
+        for (int i = 0; i < 40; i++) {
+            cluster.propose(leader, LARGE);
+        }
+        cluster.loops.runFor(Duration.ofSeconds(10));
+
+        RaftHost host = cluster.running(leader).host();
+        assertThat(cluster.loops.runUntil(() -> host.status().awake() > 0, Duration.ofSeconds(10)))
+                .isFalse();
+        assertThat(cluster.node(leader).status().firstIndex()).isLessThan(10);
+        cluster.start(away, GroupStart.NEW);
+        cluster.startGroup(away, 2, GroupStart.NEW);
+        cluster.await(() -> cluster.node(leader).status().firstIndex() > 10, "the cut");
+    }
+
     private void write(int lines) {
         for (int i = 0; i < lines; i++) {
             assertThat(cluster.propose(1, LARGE)).isInstanceOf(ProposalResult.Applied.class);
