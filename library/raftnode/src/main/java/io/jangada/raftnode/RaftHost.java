@@ -142,6 +142,9 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Stops a group by its number: see {@link RaftNode#stop}. Does nothing if the group is not started. Any thread.
+     *
+     * <p>The future completes when the last call of the state machine is over, and no snapshot of it is being written. You may then close
+     * its storage. So the state machine itself, and stages on its thread, must not wait for this future.
      */
     public CompletableFuture<Void> stop(long group) {
         return opening.host().get().lifeCycle().stop(group);

@@ -188,13 +188,13 @@ public final class RaftHostBuilder {
     }
 
     /**
-    * The number of threads that call the state machines. Default: 1, so the groups apply their commands one after the other.
-    *
-    * <p>With more threads, a group takes any free one, and restores snapshots in the background. Each state machine still gets one call at a
-    * time, in the log's order, and each call sees what the earlier ones have written. But data that several groups share must be thread-safe.
-    *
-    * @throws IllegalArgumentException if the value is below 1 or above 1,024
-    */
+     * The number of threads that call the state machines. Default: 1, so the groups apply their commands one after the other.
+     *
+     * <p>With more threads, a group takes any free one, and restores snapshots in the background. Each state machine still gets one call at a
+     * time, in the log's order, and each call sees what the earlier ones have written. But data that several groups share must be thread-safe.
+     *
+     * @throws IllegalArgumentException if the value is below 1 or above 1,024
+     */
     public RaftHostBuilder applyThreads(int value) {
         if (value < 1 || value > ApplyPool.THREADS_MAX) {
             throw new IllegalArgumentException(

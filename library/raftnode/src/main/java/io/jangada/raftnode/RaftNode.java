@@ -248,12 +248,11 @@ public final class RaftNode<R> {
     }
 
     /**
-    * Stops the group on this member. Open calls end as unknown or refused. The data stays. The future completes when the last call of the
-    * state machine is over, and no snapshot of it is being written. You may then close its storage.
-    */
+     * Stops the group on this member. Open calls end as unknown or refused. The data stays. The state machine may still be in a call when
+     * the future completes. To wait for that call too, use {@link RaftHost#stop}.
+     */
     public CompletableFuture<Void> stop() {
-        RunningNode<R> node = running.get();
-        return node.stop().thenCompose(ignored -> node.released());
+        return running.get().stop();
     }
 
     /** Proposes a command that carries this member's time of day. */

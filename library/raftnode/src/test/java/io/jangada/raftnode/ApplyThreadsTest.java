@@ -147,7 +147,7 @@ final class ApplyThreadsTest {
     void theEndWaitsForTheLastCall(String call, String how) throws IOException {
         start(2, 1);
         Supplier<CompletableFuture<Void>> end = how.equals("stop")
-                ? cluster.node(1)::stop
+                ? () -> cluster.running(1).host().stop(1)
                 : cluster.running(1).host()::closeAsync;
         if (call.equals("apply")) {
             cluster.journal(1).whenNextApplied(() -> tryForASecond(end.get()));
@@ -166,17 +166,27 @@ final class ApplyThreadsTest {
         start(2, 1);
         RaftHost host = cluster.open(2);
         Count state = new Count();
-        RaftNode<Integer> added = join(host, state);
+        join(host, state);
         state.whileLoading = () -> {
-            tryForASecond(added.stop());
+            tryForASecond(host.stop(1));
             tryForASecond(host.closeAsync());
         };
 
         addLearner(state);
 
         assertThat(completed).containsExactly(false, false);
-        cluster.result(added.stop());
+        cluster.result(host.stop(1));
         cluster.result(host.closeAsync());
+    }
+
+    @Test
+    void aStateMachineMayWaitForTheStopOfItsOwnNode() throws IOException {
+        start(1, 1);
+        cluster.journal(1).whenNextApplied(() -> tryForASecond(cluster.node(1).stop()));
+
+        write(1);
+
+        assertThat(completed).containsExactly(true);
     }
 
     @Test
@@ -185,7 +195,7 @@ final class ApplyThreadsTest {
         RaftNode<Integer> other = groups.getLast().node();
         cluster.journal(1).whenNextApplied(() -> {
             tryForASecond(other.propose(LINE));
-            tryForASecond(other.stop());
+            tryForASecond(cluster.running(1).host().stop(2));
         });
 
         write(2);

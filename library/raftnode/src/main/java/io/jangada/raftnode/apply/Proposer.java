@@ -35,9 +35,9 @@ public final class Proposer<R> {
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
     /**
-    * The thread on which the apply loop completes futures of this group now. Any thread reads it, but only to compare it with itself, so
-    * an outdated value does no harm.
-    */
+     * The thread on which the apply loop completes futures of this group now. Any thread reads it, but only to compare it with itself, so
+     * an outdated value does no harm.
+     */
     private @Nullable Thread answering;
     /** Whether the callbacks of these futures have made proposals. Apply loop. */
     private boolean hasEnqueued;
