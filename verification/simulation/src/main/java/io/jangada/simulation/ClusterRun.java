@@ -34,6 +34,7 @@ final class ClusterRun {
     private final World world;
     private final Nemesis nemesis;
     private final ShardCalls shardCalls;
+    private final ShardOperator operator;
     private final HistoryBuilder history;
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<SimulatedWatcher> watchers = new ArrayList<>();
@@ -45,6 +46,7 @@ final class ClusterRun {
         history = History.builder(initial);
         nemesis = new Nemesis(world);
         shardCalls = new ShardCalls(world);
+        operator = new ShardOperator(world);
         Expiries expiries = new Expiries(history, world.trace().marks(),
                 world.loops().clock());
         world.invariants().tellFirsts((command, result) -> applied(expiries, command, result));
@@ -96,6 +98,7 @@ final class ClusterRun {
         nemesis.begin();
         if (!world.shards().isEmpty()) {
             shardCalls.begin();
+            operator.begin();
             world.idleSpells().begin();
         }
     }
@@ -109,6 +112,7 @@ final class ClusterRun {
     /** Ends the faults, lets the cluster recover, and checks its history. */
     void finish() {
         shardCalls.end();
+        operator.end();
         nemesis.end();
         recover();
         world.unknowns().end();

@@ -4,7 +4,6 @@ package io.jangada.simulation;
 import io.jangada.wal.disk.Tear;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A way in which a sleeping group loses its leader. */
@@ -78,11 +77,8 @@ enum Outage {
                 yield world.wires()::heal;
             }
             case GROUP_STOP -> {
-                CompletableFuture<?> unusedEnd = leader.node().stop();
-                yield () -> {
-                    world.kill(seat);
-                    world.start(seat);
-                };
+                shard.placement().hold(seat.id());
+                yield () -> shard.placement().release(seat.id());
             }
         };
     }

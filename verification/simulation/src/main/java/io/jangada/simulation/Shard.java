@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One of many groups on the simulated hosts. It has its own {@link Invariants}, and outlives the processes of its members. It watches them
@@ -38,8 +38,7 @@ final class Shard implements MemberView {
 
     private final World world;
     private final long group;
-    private final List<Long> founders;
-    private final Set<Long> hosts;
+    private final Placement placement;
     private final SteadyLeader steadyLeader;
     private final Invariants invariants;
     private final CounterHistory history = new CounterHistory();
@@ -47,11 +46,10 @@ final class Shard implements MemberView {
     /** For each member that lost data, the index that it must apply to recover. */
     private final Map<Long, Long> recovering = new TreeMap<>();
 
-    Shard(World world, long group, List<Long> founders) {
+    Shard(World world, long group, Placement placement) {
         this.world = world;
         this.group = group;
-        this.founders = List.copyOf(founders);
-        hosts = new TreeSet<>(founders);
+        this.placement = placement;
         Scenario scenario = world.scenario();
         Clock clock = world.loops().clock();
         steadyLeader = new SteadyLeader(scenario, clock);
@@ -68,22 +66,54 @@ final class Shard implements MemberView {
                         () -> invariants.unreadable(seat.id()));
     }
 
-    /** Starts the group in {@code process}. */
-    void start(SimulatedMember process) throws IOException {
+    /** Stops, destroys or starts the group in {@code process}, as the placement demands. */
+    void reconcile(SimulatedMember process) throws IOException {
         long id = process.id();
+        Running member = running.get(id);
+        if (member != null) {
+            if (!placement.shouldRun(id) && !member.node().status().stopped()) {
+                stop(member);
+            }
+            return;
+        }
+        if (placement.shouldDestroy(id)) {
+            process.host().destroy(group);
+            placement.destroyed(id);
+            invariants.forgot(id, false);
+            world.seat(id).dropCopies(); // The operator would not know that a copy brings the group back.
+        }
+        if (placement.shouldRun(id)) {
+            start(process);
+        }
+    }
+
+    private void stop(Running member) {
+        world.trace().tell(this + ": member " + member.id() + " stops");
+        CompletableFuture<?> unusedEnd = member.process().host().stop(group)
+                .thenRun(() -> running.remove(member.id(), member));
+    }
+
+    private void start(SimulatedMember process) throws IOException {
+        long id = process.id();
+        if (placement.generation() > 0) {
+            process.host().create(config(), placement.generation());
+        }
         invariants.began(id, world.seat(id).rate());
         Counter counter = new Counter();
         RaftNode<ApplyResult> node = process.host().start(config(), new WatchedMachine(id,
                 new MemoryStateMachine<>(counter), invariants, WatchedMachine.Habits.NONE));
         running.put(id, new Running(process, node, counter));
         node.addObserver(new Observer(process));
+        node.leaderPriorities(world.shards().priorities(group));
+        placement.started(id);
     }
 
     private GroupConfig config() {
-        List<Member> members = founders.stream().map(id -> new Member(id, List.of())).toList();
+        List<Member> members = placement.hosts().stream().map(id -> new Member(id, List.of()))
+                .toList();
         Scenario.Options options = world.scenario().options();
         // A shard gets few writes, and should still take snapshots and send them.
-        return SimulatedMember.group(world.scenario(), group, GroupStart.NEW, members)
+        return SimulatedMember.group(world.scenario(), group, placement.start(), members)
                 .snapshotCount(1 + options.snapshotCount() / 10)
                 .catchUpEntries(options.catchUpEntries() < LogLimits.LONG_LOG_ENTRIES
                         ? options.catchUpEntries() / 10
@@ -123,14 +153,17 @@ final class Shard implements MemberView {
     }
 
     boolean mayLoseADisk() {
-        return recovering.isEmpty() && leader().map(leader -> leader.node().status().confState())
-                .filter(conf -> conf.voters().size() >= 3 && !conf.isJoint()).isPresent();
+        return placement.isSteady() && recovering.isEmpty()
+                && leader().map(leader -> leader.node().status().confState())
+                        .filter(conf -> conf.voters().size() >= 3 && !conf.isJoint()).isPresent();
     }
 
     /** Whether all members run, are voters, know the same leader, and have applied its whole log. */
     boolean isSettled() {
         RaftStatus leads = leader().map(leader -> leader.node().status()).orElse(null);
-        return leads != null && running.keySet().equals(hosts) && !leads.confState().isJoint()
+        Set<Long> hosts = Set.copyOf(placement.hosts());
+        return leads != null && placement.isSteady() && running.keySet().equals(hosts)
+                && !leads.confState().isJoint()
                 && hosts.equals(Set.copyOf(leads.confState().voters()))
                 && leads.applied() >= invariants.appliedMax()
                 && running.values().stream().map(member -> member.node().status())
@@ -153,9 +186,8 @@ final class Shard implements MemberView {
         return List.copyOf(running.values());
     }
 
-    /** The hosts that start this group. */
-    List<Long> hosts() {
-        return List.copyOf(hosts);
+    Placement placement() {
+        return placement;
     }
 
     long group() {
@@ -210,6 +242,14 @@ final class Shard implements MemberView {
             if (role == RoleName.LEADER) {
                 world.trace()
                         .tell(Shard.this + ": member " + process.id() + " leads in term " + term);
+            }
+        }
+
+        @Override
+        public void removedBy(long peer) {
+            if (placement.start() == GroupStart.NEW) { // No member has moved.
+                throw broken("a removal hits only its group",
+                        "is removed on member " + process.id() + " by member " + peer);
             }
         }
 

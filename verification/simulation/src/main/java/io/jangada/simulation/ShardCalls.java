@@ -64,7 +64,7 @@ final class ShardCalls {
 
     private void callAnyMember(Shard shard) {
         if (!over && !shard.running().isEmpty()) {
-            if (world.wires().silences().isAsleep(shard.group()) && shard.isSettled()) {
+            if (world.wires().silences().isAsleep(shard.group()) && shard.leader().isPresent()) {
                 world.marks().see(Marks.Point.CALL_WAKES_A_SHARD);
             }
             call(shard, chance.oneOf(shard.running()));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,14 @@ final class Shards {
     private static final int COUNT_MAX = 24;
 
     private final World world;
+    private final Chance chance;
     private final Map<Long, Shard> shards = new TreeMap<>();
     private List<Long> hosts = List.of();
+    private boolean isReconciling;
 
     Shards(World world) {
         this.world = world;
+        chance = Chance.of(world.scenario().seed(), "shards");
     }
 
     static boolean exist(long seed) {
@@ -39,17 +43,54 @@ final class Shards {
             return;
         }
         hosts = List.copyOf(founders);
-        Chance chance = Chance.of(world.scenario().seed(), "shards");
         int count = chance.between(COUNT_MIN, COUNT_MAX);
         world.trace().tell("the hosts run " + count + " shards");
         for (long group = FIRST_GROUP; group < FIRST_GROUP + count; group++) {
-            List<Long> voters = new ArrayList<>(hosts);
-            int voterCount = chance.once(6) ? hosts.size() : 3;
-            while (voters.size() > voterCount) {
-                voters.remove(chance.oneOf(voters));
-            }
-            shards.put(group, new Shard(world, group, voters));
+            shards.put(group, new Shard(world, group, new Placement(0, drawVoters())));
         }
+    }
+
+    private List<Long> drawVoters() {
+        List<Long> voters = new ArrayList<>(hosts);
+        int voterCount = chance.once(6) ? hosts.size() : 3;
+        while (voters.size() > voterCount) {
+            voters.remove(chance.oneOf(voters));
+        }
+        return voters;
+    }
+
+    /** Replaces {@code old}, which runs nowhere, by an empty shard with its number. Old messages may still be on their way. */
+    void beginNextGeneration(Shard old) {
+        shards.put(old.group(), new Shard(world, old.group(), old.placement().next(drawVoters())));
+    }
+
+    /** Stops, destroys and starts shards in {@code process}, as their placements demand. */
+    void reconcile(SimulatedMember process) throws IOException {
+        isReconciling = true;
+        try {
+            for (Shard shard : shards.values()) {
+                shard.reconcile(process);
+            }
+        } finally {
+            isReconciling = false;
+        }
+    }
+
+    /** Whether a blocking call of a host is in progress. No time may pass in it, because it would hold up the whole simulator. */
+    boolean isReconciling() {
+        return isReconciling;
+    }
+
+    /** Whether the hosts move leaders by themselves, by priorities and with the balancer. */
+    boolean moveLeaders() {
+        return !isEmpty() && world.scenario().faults().contains(Fault.TRANSFER)
+                && Chance.of(world.scenario().seed(), "balancer").once(2);
+    }
+
+    /** The priorities of {@code group}. Most groups have none. */
+    Map<Long, Integer> priorities(long group) {
+        Chance own = Chance.of(world.scenario().seed(), "priorities " + group);
+        return moveLeaders() && own.once(3) ? Map.of(own.oneOf(hosts), 1) : Map.of();
     }
 
     /** The size of the apply pool of {@code host}. */
@@ -78,7 +119,7 @@ final class Shards {
 
     /** The shards that have a member on {@code host}. */
     List<Shard> on(long host) {
-        return shards.values().stream().filter(shard -> shard.hosts().contains(host)).toList();
+        return shards.values().stream().filter(shard -> shard.placement().hasData(host)).toList();
     }
 
     /** Whether every shard would survive the loss of one disk. */

@@ -113,6 +113,7 @@ final class SimulatedMember {
             host = RaftHost.builder(CLUSTER, id, DIRECTORY).disk(seat.disk())
                     .wal(wal(scenario)).logDiskBytesMax(limits.diskBytes())
                     .metrics(parts.flags().metrics()).applyThreads(parts.shards().applyThreads(id))
+                    .balanceLeaders(parts.shards().moveLeaders())
                     .network(network).loops(loops).random(random)
                     .damagedLog(isAlone(seat) ? DamagedLog.REFUSE : DamagedLog.REJOIN)
                     .version(seat.version()).open();
@@ -139,9 +140,7 @@ final class SimulatedMember {
             FirstVersion first = new FirstVersion(member, seat.version(), host::version);
             first.start();
             publishOnceCaughtUp(first);
-            for (Shard shard : parts.shards().on(id)) {
-                shard.start(this);
-            }
+            parts.shards().reconcile(this);
             begun = true;
         } finally {
             if (!begun) {

@@ -65,7 +65,7 @@ final class SleepChecks {
         for (Shard shard : world.shards().all()) {
             if (!shard.isSettled()) {
                 throw shard.broken("groups settle without a call",
-                        "has not settled on " + shard.hosts());
+                        "has not settled on " + shard.placement().hosts());
             }
             if (!isSilent.test(shard)) {
                 throw shard.broken("idle groups are silent", "still sends messages");
@@ -91,7 +91,7 @@ final class SleepChecks {
         awaitCalls(processes);
         awaitSleep();
         for (Reign reign : reigns) {
-            if (!reign.lasts() && stillRun(processes)) {
+            if (!reign.lasts() && stillRun(processes) && !world.shards().moveLeaders()) {
                 throw reign.shard().broken("no election without a fault",
                         "lost its leader after a call");
             }

@@ -60,7 +60,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     private final Failovers failovers;
     private final LogLimits logLimits;
     private final Wires wires;
-    private final Shards shards = new Shards(this);
+    private final Shards shards;
     private final IdleSpells idleSpells;
     private final Unknowns unknowns;
     private final TrueOutcomes trueOutcomes = new TrueOutcomes();
@@ -99,6 +99,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");
         identities = Chance.of(scenario.seed(), "identities").generator();
+        shards = new Shards(this);
         idleSpells = new IdleSpells(this);
         wires = new Wires(loop, loops.clock(), scenario,
                 group -> shards.find(group).map(Shard::invariants).orElse(invariants), flags,
@@ -465,6 +466,9 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     private void force(Seat seat) {
+        if (shards.isReconciling()) {
+            return;
+        }
         if (slow == seat.id() && !forces.isZero() && loops.current().startsWith("wal-")) {
             Optional<SimulatedMember> waits = seat.process();
             loops.runFor(forces);
@@ -502,7 +506,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /** Whether any group on {@code seat} lost data and has not recovered it. */
-    private boolean isRecovering(Seat seat) {
+    boolean isRecovering(Seat seat) {
         return seat.isRecovering()
                 || shards.all().stream().anyMatch(shard -> shard.isRecovering(seat.id()));
     }
