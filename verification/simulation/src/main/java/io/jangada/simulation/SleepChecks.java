@@ -14,6 +14,8 @@ import java.util.function.Predicate;
  */
 final class SleepChecks {
     private static final Duration RECOVERY = Duration.ofMinutes(2);
+    /** About the time from a proposal to its commit. */
+    private static final Duration WRITE = Duration.ofNanos(1_500_000);
     private static final int OUTAGES = 4;
     /** The following bounds count election timeouts. */
     private static final int SILENCE = 5;
@@ -47,6 +49,9 @@ final class SleepChecks {
     void run() {
         awaitSleep();
         checkCalls();
+        if (world.scenario().faults().contains(Fault.LOSS)) {
+            checkLostMessages();
+        }
         List<Outage> outages = new ArrayList<>(Outage.allowedBy(world.scenario().faults()));
         for (int i = 0; i < OUTAGES && !outages.isEmpty() && world.shards().mayLoseADisk(); i++) {
             Outage outage = chance.oneOf(outages);
@@ -96,6 +101,17 @@ final class SleepChecks {
                         "lost its leader after a call");
             }
         }
+    }
+
+    /* A host misses the last append of its shards, or the notice of its commit. The gap is too short for any peer to seem silent. */
+    private void checkLostMessages() {
+        long host = chance.oneOf(world.shards().hosts());
+        world.trace().tell("member " + host + " misses the last messages before a sleep");
+        writeWithout(host);
+        world.runUntil(() -> false, Duration.ofNanos(chance.below(WRITE.toNanos())));
+        world.shards().hosts().stream().filter(peer -> peer != host)
+                .forEach(peer -> world.wires().flap(peer, host, world.scenario().tick()));
+        awaitSleep();
     }
 
     private void check(Outage outage) {

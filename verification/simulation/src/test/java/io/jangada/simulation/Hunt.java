@@ -32,7 +32,7 @@ final class Hunt {
      * <li>{@code not planted} with the reason.
      * </ul>
      *
-     * @param arguments the root of the sources, a folder that the processes share, the last seed, the virtual seconds with
+     * @param arguments the root of the sources, a folder that the processes share, the number of seeds, the virtual seconds with
      *     faults in each run, and the patches
      */
     public static void main(String[] arguments) throws Exception {
@@ -72,7 +72,8 @@ final class Hunt {
 
     private String hunted(PlantedBug bug) {
         long begunNanos = System.nanoTime();
-        for (long seed = 1; seed <= seeds; seed++) {
+        for (long run = 0; run < seeds; run++) {
+            long seed = bug.needsShards() ? Shards.FIRST_SEED + run * Shards.SEED_STEP : 1 + run;
             Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);
             Scenario scenario = bug.faults().isEmpty() ? chosen : chosen.withFaults(bug.faults());
             if (Simulation.run(scenario) instanceof Verdict.Broken broken) {

@@ -19,13 +19,15 @@ import java.util.stream.IntStream;
  *
  * @param what the patch's first line, which says what is broken
  * @param faults the faults with which {@link Hunt} runs every seed; empty if each seed chooses its own
+ * @param needsShards whether {@link Hunt} runs only seeds with many groups
  * @param scenario the test that {@link Regressions} runs, as {@code Class.method}; empty if the patch names none
  */
-record PlantedBug(String name, String what, Set<Fault> faults, String scenario,
+record PlantedBug(String name, String what, Set<Fault> faults, boolean needsShards, String scenario,
         List<Change> changes) {
 
     private static final String SUFFIX = ".patch";
     private static final String FAULTS = "Faults: ";
+    private static final String MANY_GROUPS = "Groups: many";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -92,6 +94,6 @@ record PlantedBug(String name, String what, Set<Fault> faults, String scenario,
         }
         String name = patch.getFileName().toString();
         return new PlantedBug(name.substring(0, name.length() - SUFFIX.length()), lines.getFirst(),
-                faults, scenario, changes);
+                faults, lines.contains(MANY_GROUPS), scenario, changes);
     }
 }
