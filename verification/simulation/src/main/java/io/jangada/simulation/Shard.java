@@ -15,6 +15,7 @@ import io.jangada.server.apply.ApplyResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ final class Shard implements MemberView {
     private final Map<Long, Running> running = new TreeMap<>();
     /** For each member that lost data, the index that it must apply to recover. */
     private final Map<Long, Long> recovering = new TreeMap<>();
+    private final Set<Long> lostTwice = new HashSet<>();
 
     Shard(World world, long group, Placement placement) {
         this.world = world;
@@ -129,7 +131,9 @@ final class Shard implements MemberView {
 
     /** Records that the disk of {@code host} lost data. */
     void lost(long host, boolean byDamage) {
-        recovering.put(host, Math.max(1, invariants.appliedMax()));
+        if (recovering.put(host, Math.max(1, invariants.appliedMax())) != null) {
+            lostTwice.add(host);
+        }
         invariants.forgot(host, byDamage);
     }
 
@@ -144,12 +148,20 @@ final class Shard implements MemberView {
             if (status.votes() && status.confState().voters().contains(member.id())
                     && status.applied() >= recovering.getOrDefault(member.id(), 0L)) {
                 recovering.remove(member.id());
+                lostTwice.remove(member.id());
             }
         }
     }
 
     boolean isRecovering(long host) {
         return recovering.containsKey(host);
+    }
+
+    /** Whether {@code member} lost its disk again while it recovered as a learner. It then stays a learner (ADR 5). */
+    boolean needsPromotion(Running member) {
+        RaftStatus status = member.node().status();
+        return lostTwice.contains(member.id()) && status.votes()
+                && status.confState().learners().contains(member.id());
     }
 
     boolean mayLoseADisk() {

@@ -46,8 +46,8 @@ final class ShardOperator {
     void begin() {
         if (!actions.isEmpty()) {
             nextAction();
-            reconcile();
         }
+        reconcile();
     }
 
     /** Begins no more actions, but completes the open ones. */
@@ -133,12 +133,20 @@ final class ShardOperator {
             }
         }
         for (Shard shard : world.shards().all()) {
+            shard.running().stream().filter(shard::needsPromotion)
+                    .forEach(member -> promote(shard, member.id()));
             if (shard.placement().isRetired() && shard.running().isEmpty()) {
                 world.marks().see(Marks.Point.SHARD_NUMBER_USED_AGAIN);
                 world.shards().beginNextGeneration(shard);
             }
         }
         world.later(LOOK, this::reconcile);
+    }
+
+    private static void promote(Shard shard, long member) {
+        shard.leader().ifPresent(leader -> leader.process().service().execute(() -> {
+            CompletableFuture<?> unusedEnd = leader.node().membership().promote(member);
+        }));
     }
 
     private void reconcile(SimulatedMember process) {

@@ -31,6 +31,18 @@ class SimulationTest {
         areKept(FIRST_SEED, SEEDS);
     }
 
+    /** Shards fall asleep, wake, move and lose their leaders, while all faults happen. */
+    @Tag("thorough")
+    @Test
+    void manyGroupsKeepEveryPromise() {
+        Set<Fault> all = EnumSet.allOf(Fault.class);
+        Scenario scenario = Scenario.of(Shards.FIRST_SEED, all, Duration.ofSeconds(15))
+                .withFaults(all).with(Size.VOTERS, 4).with(Size.LEARNERS, 0);
+
+        assertThat(isKept(scenario)).contains("server group sleeps")
+                .anyMatch(mark -> mark.endsWith("of a sleeping leader"));
+    }
+
     private static void areKept(long firstSeed, int count) {
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             isKept(Scenario.of(seed, EnumSet.allOf(Fault.class), SPAN));
