@@ -39,7 +39,7 @@ record GroupData(HostParts parts, EventLoop walLoop, Introductions introductions
     }
 
     /** Lets the group's log begin after {@code first}, with {@code state} if there is one. A member that joins gets only the term. */
-    void begin(GroupConfig config, EntryId first, @Nullable StateSnapshot state)
+    void begin(GroupConfig config, EntryId first, @Nullable StateWriter state)
             throws IOException {
         long group = config.group();
         SnapshotMark mark = config.start() == GroupStart.JOIN

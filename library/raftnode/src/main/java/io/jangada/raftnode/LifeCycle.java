@@ -122,7 +122,7 @@ final class LifeCycle {
                 runs(group));
     }
 
-    boolean create(GroupConfig config, int generation, @Nullable StateSnapshot state)
+    boolean create(GroupConfig config, int generation, @Nullable StateWriter state)
             throws IOException {
         ConfigChecks.check(config, parts, setting.recordBytesMax());
         long group = config.group();

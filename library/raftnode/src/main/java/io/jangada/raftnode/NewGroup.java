@@ -74,7 +74,7 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, HostParts host) {
     }
 
     /** Writes {@code state} as the durable snapshot at {@code first}. */
-    static void write(SnapshotStore store, long group, SnapshotMark first, StateSnapshot state)
+    static void write(SnapshotStore store, long group, SnapshotMark first, StateWriter state)
             throws IOException {
         try (SnapshotWriter out = store.begin(group, first.id(), first.confState(), 0)) {
             state.writeTo(out);

@@ -112,7 +112,7 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Stores a new, empty group of the given generation, for {@link #start}. You need this call only to use a number again on hosts of
      * which not all have {@linkplain #destroy destroyed} the generation before. With {@link GroupStart#JOIN}, the member ignores all earlier
-     * generations. Otherwise like {@link #create(GroupConfig, int, StateSnapshot)}.
+     * generations. Otherwise like {@link #create(GroupConfig, int, StateWriter)}.
      */
     public boolean create(GroupConfig config, int generation) throws IOException {
         return opening.host().get().lifeCycle().create(requireNonNull(config, "config"), generation,
@@ -128,13 +128,13 @@ public final class RaftHost implements AutoCloseable {
      *
      * @param config has the number, the first voters, and {@link GroupStart#NEW}
      * @param generation 0 for a number that is new, otherwise higher than all its earlier generations; at most 20,000
-     * @param state the caller closes it afterwards. The host calls neither {@link StateSnapshot#at} nor {@link StateSnapshot#persist}
+     * @param state runs at most once, on the calling thread. If it is a {@link StateSnapshot}, the caller closes it afterwards
      * @return false if nothing was stored, because this host has or had this generation or a later one, or is joining the group
      * @throws IOException if the disk or {@code state} fails
      * @throws IllegalArgumentException if this host still has an earlier generation, and as {@link #start} does for {@code config}
      * @throws IllegalStateException if the host is closed
      */
-    public boolean create(GroupConfig config, int generation, StateSnapshot state)
+    public boolean create(GroupConfig config, int generation, StateWriter state)
             throws IOException {
         return opening.host().get().lifeCycle().create(requireNonNull(config, "config"), generation,
                 requireNonNull(state, "state"));

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * An unchanging copy of a state machine's state at one index. One background thread uses it, may
  * block in it, and closes it at the end.
  */
-public interface StateSnapshot extends AutoCloseable {
+public interface StateSnapshot extends StateWriter, AutoCloseable {
 
     /** The last applied entry of this state, and the membership there. */
     AppliedState at();
@@ -22,6 +22,7 @@ public interface StateSnapshot extends AutoCloseable {
     void persist() throws IOException;
 
     /** Writes the state; {@link StateMachine#restore} reads it. */
+    @Override
     void writeTo(OutputStream out) throws IOException;
 
     /**

@@ -148,6 +148,20 @@ class GroupSplitTest {
         hosts.awaitLines(1, 2, "half");
     }
 
+    @Test
+    void replayedSplitDoesNotWriteTheStateAgain() throws IOException {
+        Hosts hosts = new Hosts(1);
+        GroupConfig alone = config(2, NEW, 1);
+        hosts.host(1).create(alone, 0, out -> half().writeTo(out));
+
+        assertThat(hosts.host(1).create(alone, 0, out -> {
+            throw new IOException("written again");
+        })).isFalse();
+
+        hosts.startStored(1);
+        hosts.awaitLines(1, 2, "half");
+    }
+
     private static void split(Hosts hosts, long... members) {
         for (long id : members) {
             hosts.journal(id, 1).whenNextApplied(() -> {
