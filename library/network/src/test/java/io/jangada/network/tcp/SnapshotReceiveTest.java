@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,8 @@ class SnapshotReceiveTest {
         channel.freezeTime();
         var connection = new Connection(channel, new Introduced());
         connection.become(new SnapshotReceive(connection, new TcpIdentity(Members.CLUSTER, 2), 1,
-                heard, LIMITS, channel.eventLoop(), blocking::add, () -> {}),
+                heard, LIMITS, channel.eventLoop(), blocking::add, () -> {},
+                new TransferLevels(InstantSource.system())),
                 LIMITS.frameBytesMax());
         channel.pipeline().addLast(connection);
         connection.watch(STALL_MILLIS);
