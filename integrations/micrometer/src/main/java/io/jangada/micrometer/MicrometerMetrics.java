@@ -3,6 +3,8 @@ package io.jangada.micrometer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.raftnode.HostStatus;
+import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
@@ -17,18 +19,27 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records a host's measurements in a {@link MeterRegistry}. Pass it to
- * {@link io.jangada.raftnode.RaftHostBuilder#metrics}, and {@link #watch} each group. Thread-safe:
- * meters are, and a concurrent map holds those of the groups.
+ * {@link io.jangada.raftnode.RaftHostBuilder#metrics}, and {@linkplain #watch(RaftHost) watch the host}.
+ *
+ * <p>The first ten groups have timers and counters of their own, and so has each group that you {@linkplain #watch(long, RaftNode) watch}.
+ * All others share those with the tag {@code group=other}. So the number of time series does not grow with the number of groups.
+ *
+ * <p>Thread-safe: meters are, and a concurrent map holds those of the groups.
  */
 public final class MicrometerMetrics implements RaftMetrics {
+    private static final int UNWATCHED_GROUPS_MAX = 10;
+
     private final MeterRegistry registry;
     private final Tags tags;
     private final Timer forces;
     private final Counter written;
     private final Map<Long, GroupMeters> groups = new ConcurrentHashMap<>();
+    /** Written once under this object's lock, read by any thread. */
+    private volatile @Nullable GroupMeters others;
 
     private record GroupMeters(Map<ProposalEnd, Timer> proposals, Counter leaderChanges,
             Counter taken, Counter failed, Counter installed) {}
@@ -48,10 +59,21 @@ public final class MicrometerMetrics implements RaftMetrics {
                 .description("Bytes written to the log").register(registry);
     }
 
-    /** Adds gauges for the status of {@code node}. They replace those of the group's former node. */
+    /** Adds gauges that count the groups of {@code host}. They replace those of a former host. */
+    public void watch(RaftHost host) {
+        requireNonNull(host, "host");
+        count("jangada.groups.running", host, HostStatus::groups);
+        count("jangada.groups.leading", host, HostStatus::leaders);
+        count("jangada.groups.leaderless", host, HostStatus::leaderless);
+        count("jangada.groups.awake", host, HostStatus::awake);
+        count("jangada.groups.abstaining", host, HostStatus::abstaining);
+        count("jangada.groups.failed", host, HostStatus::failed);
+    }
+
+    /** Gives {@code group} meters of its own, and gauges for the status of {@code node}. They replace those of the group's former node. */
     public void watch(long group, RaftNode<?> node) {
         requireNonNull(node, "node");
-        GroupMeters unusedButShownAsZero = meters(group);
+        GroupMeters unusedButShownAsZero = ownMeters(group);
         gauge("jangada.leader.known", group, node,
                 status -> !status.stopped() && status.leader() != 0 ? 1 : 0);
         gauge("jangada.leading", group, node,
@@ -62,6 +84,12 @@ public final class MicrometerMetrics implements RaftMetrics {
         gauge("jangada.index.applied", group, node, status -> (double) status.applied());
         gauge("jangada.pending.proposals", group, node, RaftStatus::pendingProposals);
         gauge("jangada.pending.reads", group, node, RaftStatus::pendingReads);
+    }
+
+    private void count(String name, RaftHost host, ToDoubleFunction<HostStatus> value) {
+        registry.find(name).tags(tags).gauges().forEach(registry::remove);
+        Gauge.builder(name, host, one -> value.applyAsDouble(one.status())).tags(tags)
+                .register(registry);
     }
 
     private void gauge(String name, long group, RaftNode<?> node,
@@ -110,11 +138,28 @@ public final class MicrometerMetrics implements RaftMetrics {
 
     private GroupMeters meters(long group) {
         GroupMeters known = groups.get(group);
-        return known != null ? known : groups.computeIfAbsent(group, this::register);
+        if (known != null) {
+            return known;
+        }
+        GroupMeters shared = others;
+        return shared != null ? shared : firstMeters(group);
     }
 
-    private GroupMeters register(long group) {
-        Tags own = tags(group);
+    private synchronized GroupMeters firstMeters(long group) {
+        if (groups.size() < UNWATCHED_GROUPS_MAX || groups.containsKey(group)) {
+            return ownMeters(group);
+        }
+        if (others == null) {
+            others = register(tags.and("group", "other"));
+        }
+        return others;
+    }
+
+    private GroupMeters ownMeters(long group) {
+        return groups.computeIfAbsent(group, ignored -> register(tags(group)));
+    }
+
+    private GroupMeters register(Tags own) {
         Map<ProposalEnd, Timer> proposals = new EnumMap<>(ProposalEnd.class);
         for (ProposalEnd end : ProposalEnd.values()) {
             proposals.put(end, Timer.builder("jangada.proposals")

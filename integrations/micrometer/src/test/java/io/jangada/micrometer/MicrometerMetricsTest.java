@@ -52,6 +52,10 @@ class MicrometerMetricsTest {
             node.propose(Bytes.utf8("a")).join();
             node.propose(Bytes.utf8("b")).join();
             node.propose(Bytes.utf8("of a newer version"), 2).join();
+            metrics.watch(host);
+            assertThat(List.of("running", "leading", "leaderless", "abstaining", "failed"))
+                    .map(state -> gauge("jangada.groups." + state))
+                    .containsExactly(1.0, 1.0, 0.0, 0.0, 0.0);
         }
 
         assertThat(List.of("applied", "refused", "unknown"))
@@ -96,6 +100,24 @@ class MicrometerMetricsTest {
             assertThat(gauge("jangada.index.applied"))
                     .isEqualTo((double) cluster.node(1).status().applied());
         }
+    }
+
+    @Test
+    void groupsBeyondTheFirstTenShareTheirMetersUnlessWatched() {
+        var metrics = new MicrometerMetrics(registry);
+        for (long group = 1; group <= 1_000; group++) {
+            metrics.leaderChanged(group, 1, 2);
+        }
+        try (var cluster = RaftCluster.start(1, 1, Echo::new, MemoryStateMachine::new)) {
+            metrics.watch(500, cluster.node(1));
+            metrics.leaderChanged(500, 1, 3);
+        }
+
+        assertThat(registry.get("jangada.leader.changes").counters()).hasSize(12);
+        assertThat(List.of("10", "500", "other"))
+                .map(group -> registry.get("jangada.leader.changes").tag("group", group).counter()
+                        .count())
+                .containsExactly(1.0, 1.0, 990.0);
     }
 
     private double gauge(String name) {

@@ -1,9 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.spring;
 
+import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
@@ -14,11 +17,21 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass(HealthIndicator.class)
 final class Boot4Health {
     @Bean
+    @ConditionalOnSingleCandidate(RaftNode.class)
     @ConditionalOnMissingBean(name = "jangadaHealthIndicator")
     HealthIndicator jangadaHealthIndicator(RaftNode<?> node) {
-        return () -> {
-            GroupHealth health = GroupHealth.of(node.status());
-            return Health.status(health.code()).withDetails(health.details()).build();
-        };
+        return () -> health(GroupHealth.of(node.status()));
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftHost.class)
+    @ConditionalOnProperty("management.health.jangada-host.enabled")
+    @ConditionalOnMissingBean(name = "jangadaHostHealthIndicator")
+    HealthIndicator jangadaHostHealthIndicator(RaftHost host) {
+        return () -> health(GroupHealth.of(host.status()));
+    }
+
+    private static Health health(GroupHealth health) {
+        return Health.status(health.code()).withDetails(health.details()).build();
     }
 }

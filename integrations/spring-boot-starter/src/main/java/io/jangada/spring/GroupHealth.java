@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.spring;
 
+import io.jangada.raftnode.HostStatus;
 import io.jangada.raftnode.RaftStatus;
 import java.util.Map;
 
@@ -15,6 +16,22 @@ record GroupHealth(String code, Map<String, Object> details) {
                 Map.of("member", status.memberId(), "leader", status.leader(), "role",
                         status.role(), "term", status.term(), "committed", status.commit(),
                         "applied", status.applied()));
+    }
+
+    static GroupHealth of(HostStatus status) {
+        return new GroupHealth(code(status),
+                Map.of("groups", status.groups(), "leaders", status.leaders(), "leaderless",
+                        status.leaderless(), "awake", status.awake(), "abstaining",
+                        status.abstaining(), "failed", status.failed()));
+    }
+
+    /* One group without a leader looks the same on all its hosts, and must not take them all out of service. */
+    private static String code(HostStatus status) {
+        if (status.failed() > 0) {
+            return "DOWN";
+        }
+        boolean isCutOff = status.groups() > 0 && status.leaderless() == status.groups();
+        return isCutOff || status.abstaining() > 0 ? "OUT_OF_SERVICE" : "UP";
     }
 
     private static String code(RaftStatus status) {

@@ -31,7 +31,7 @@ import org.springframework.context.annotation.Lazy;
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
-@EnableConfigurationProperties(JangadaProperties.class)
+@EnableConfigurationProperties({JangadaProperties.class, HostProperties.class})
 @Lazy(false)
 public final class JangadaAutoConfiguration {
     JangadaAutoConfiguration() {}
@@ -45,11 +45,16 @@ public final class JangadaAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    RaftHost raftHost(JangadaProperties properties, RaftMetrics metrics,
+    RaftHost raftHost(JangadaProperties properties, HostProperties more, RaftMetrics metrics,
             ObjectProvider<RaftHostCustomizer> customizers) {
-        RaftHostBuilder builder = properties.hostBuilder().metrics(metrics);
+        RaftHostBuilder builder = properties.hostBuilder().metrics(metrics)
+                .applyThreads(more.applyThreads()).balanceLeaders(more.balanceLeaders());
         customizers.orderedStream().forEach(one -> one.customize(builder));
-        return builder.prepare();
+        RaftHost host = builder.prepare();
+        if (metrics instanceof MicrometerMetrics meters) {
+            meters.watch(host);
+        }
+        return host;
     }
 
     @Bean(HostLifecycle.NAME)
@@ -69,12 +74,14 @@ public final class JangadaAutoConfiguration {
     @Bean
     @ConditionalOnBean(StateMachine.class)
     @ConditionalOnMissingBean(RaftNode.class)
-    RunningGroup raftGroup(JangadaProperties properties, RaftHost host, StateMachine<?> machine,
+    RunningGroup raftGroup(JangadaProperties properties, HostProperties more, RaftHost host,
+            StateMachine<?> machine,
             RaftMetrics metrics, ObjectProvider<GroupCustomizer> customizers) throws IOException {
         GroupConfig.Builder builder = properties.groupBuilder();
         customizers.orderedStream().forEach(one -> one.customize(builder));
-        return new RunningGroup(host, properties.group(), host.start(builder.build(), machine),
-                metrics);
+        RaftNode<?> node = host.start(builder.build(), machine);
+        node.leaderPriorities(more.leaderPriorities());
+        return new RunningGroup(host, properties.group(), node, metrics);
     }
 
     /** Spring injects a bean whose type has a variable into {@code RaftNode<Anything>}. */

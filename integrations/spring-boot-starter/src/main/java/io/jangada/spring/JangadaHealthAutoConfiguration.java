@@ -4,12 +4,10 @@ package io.jangada.spring;
 import io.jangada.raftnode.RaftNode;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Import;
 
-/** Adds the health indicator {@code jangada} for the application's only {@link RaftNode}. */
+/** Adds the health indicator {@code jangada} for the application's only {@link RaftNode}, and on request {@code jangadaHost} for all groups. */
 @AutoConfiguration(after = JangadaAutoConfiguration.class)
-@ConditionalOnSingleCandidate(RaftNode.class)
 @ConditionalOnProperty(name = "management.health.jangada.enabled", matchIfMissing = true)
 @Import({Boot3Health.class, Boot4Health.class})
 public final class JangadaHealthAutoConfiguration {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.MemoryState;
+import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
@@ -120,12 +121,32 @@ class JangadaAutoConfigurationTest {
     }
 
     @Test
+    void healthAndMetersFollowTheHost() {
+        member().withBean(SimpleMeterRegistry.class)
+                .withPropertyValues("management.health.jangada-host.enabled=true",
+                        "jangada.start=join")
+                .run(context -> {
+                    HealthIndicator health = context.getBean(HealthIndicator.class);
+                    assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+
+                    context.getBean(RaftHost.class).start(
+                            context.getBean(JangadaProperties.class).groupBuilder().build(),
+                            new MemoryStateMachine<>(new Count()));
+
+                    assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+                    assertThat(context.getBean(MeterRegistry.class).get("jangada.groups.leaderless")
+                            .gauge().value()).isEqualTo(1);
+                });
+    }
+
+    @Test
     void customizersHaveTheLastWord() {
         Path log = directory.resolve("elsewhere");
         member().withBean(RaftHostCustomizer.class, () -> builder -> builder.walDirectory(log))
                 .run(context -> {
                     assertThat(log).isNotEmptyDirectory();
-                    assertThat(context).doesNotHaveBean(RaftNode.class);
+                    assertThat(context).doesNotHaveBean(RaftNode.class)
+                            .doesNotHaveBean(HealthIndicator.class);
                 });
         member().withBean(Count.class)
                 .withBean(GroupCustomizer.class, () -> builder -> builder.snapshotCount(-1))
@@ -148,6 +169,9 @@ class JangadaAutoConfigurationTest {
         "members.2=nowhere,        jangada.members.2: address nowhere has no port",
         "listen=127.0.0.1:70000,   jangada.listen: port 70000",
         "tls.key=key.pem,          set all of jangada.tls.certificate",
+        "apply-threads=0,          applyThreads is 0",
+        "balance-leaders=perhaps,  perhaps",
+        "leader-priorities.0=1,    leaderPriorities has member id 0",
         "election-timeout-ticks=1, electionTimeoutTicks"})
     void aWrongPropertyIsNamed(String property, String advice) {
         member().withBean(Count.class).withPropertyValues("jangada." + property)
