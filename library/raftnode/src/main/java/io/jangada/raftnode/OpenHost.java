@@ -21,6 +21,7 @@ import io.jangada.raftnode.host.Turns;
 import io.jangada.raftnode.host.WalOpener;
 import io.jangada.raftnode.host.WalWriter;
 import io.jangada.raftnode.liveness.Liveness;
+import io.jangada.raftnode.leadership.Departure;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GuardedFuture;
@@ -55,6 +56,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +72,6 @@ final class OpenHost {
     private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private static final Logger LOGGER = System.getLogger(RaftHost.class.getName());
-    private static final long HAND_OVER_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long CLOSE_MILLIS = 5_000;
     private static final int SNAPSHOTS_RETAINED = 3;
 
@@ -242,11 +243,9 @@ final class OpenHost {
         if (!closing.compareAndSet(false, true)) {
             return closed;
         }
-        List<CompletableFuture<?>> handedOver = new ArrayList<>();
-        groups.values().forEach(group -> handedOver.add(group.handOver()));
-        CompletableFuture<Void> timeUp = new CompletableFuture<>();
-        parts.nodeLoop().schedule(() -> timeUp.complete(null), HAND_OVER_NANOS);
-        CompletableFuture<?> unusedEnd = CompletableFuture.anyOf(timeUp, all(handedOver))
+        List<Supplier<CompletableFuture<Void>>> handOvers = new ArrayList<>();
+        groups.values().forEach(group -> handOvers.add(group::handOver));
+        CompletableFuture<?> unusedEnd = Departure.begin(parts.nodeLoop(), handOvers)
                 .whenComplete((ignored, failure) -> stopAll());
         return closed;
     }

@@ -580,6 +580,9 @@ final class RunningNode<R> {
      * stop.
      */
     CompletableFuture<Void> handOver() {
+        if (parts.standing().leader() != parts.memberId()) { // A follower may sleep on.
+            return CompletableFuture.completedFuture(null);
+        }
         parts.nodeLoop().execute(handOver::begin);
         CompletableFuture<?> unusedEnd = ended.thenRun(handOver::end);
         return handOver.over();

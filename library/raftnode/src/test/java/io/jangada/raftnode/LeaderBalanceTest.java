@@ -44,6 +44,7 @@ class LeaderBalanceTest {
     }
 
     @Test
+    @Tag("thorough")
     void aHostTakesALimitedNumberOfLeadersAtOnce() throws IOException {
         Fleet fleet = new Fleet(140, group -> List.of(group % 4 + 1, 5L)).start();
         LongStream.rangeClosed(1, 140).forEach(group -> fleet.priorities(group, Map.of(5L, -1)));
