@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,8 @@ import java.util.function.LongFunction;
 final class Fleet {
     final Cluster cluster = new Cluster(0, group -> group);
     final Map<Long, List<Long>> membersByGroup = new TreeMap<>();
-    /** The time of each transfer's last step. */
-    final List<Long> transferNanos = new ArrayList<>();
+    /** How often a leader has told its successor to campaign. */
+    int transfers;
     private final Map<Long, RaftHost> hosts = new TreeMap<>();
     private final Map<List<Long>, RaftNode<Integer>> nodes = new HashMap<>();
 
@@ -29,7 +28,7 @@ final class Fleet {
         }
         cluster.overhears = message -> {
             if (message instanceof Message.TimeoutNow) {
-                transferNanos.add(cluster.loops.clock().nanos());
+                transfers++;
             }
         };
     }
@@ -98,8 +97,8 @@ final class Fleet {
 
     /** Lets time pass, and returns the number of transfers in it. */
     int transfersIn(int seconds) {
-        transferNanos.clear();
+        transfers = 0;
         run(seconds);
-        return transferNanos.size();
+        return transfers;
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,6 +74,32 @@ class LeaderBalanceTest {
     void aBalancedHostOnlyAsksEachPeerOnceASecond() throws IOException {
         assertThat(offersInTenSeconds(Fleet.onThreeHosts(9).balancing().start())).hasSize(2 * 10)
                 .allMatch(offer -> offer.priorities().isEmpty());
+    }
+
+    @Test
+    void neitherCountsNorDeclinedOffersWakeAGroup() throws IOException {
+        Fleet fleet = Fleet.onThreeHosts(9).balancing().start();
+        fleet.run(10);
+        long leader = fleet.leader(1);
+
+        fleet.node(leader, 1).leaderPriorities(Map.of(leader % 3 + 1, 1));
+
+        assertThat(fleet.cluster.loops.runUntil(
+                () -> LongStream.of(1, 2, 3).anyMatch(id -> fleet.host(id).status().awake() > 0),
+                Duration.ofSeconds(10))).isFalse();
+    }
+
+    @Test
+    void aClosingHostHandsOverItsSleepingGroups() throws IOException {
+        Fleet fleet = Fleet.onThreeHosts(9).balancing().start();
+        fleet.run(10);
+        fleet.transfers = 0;
+
+        fleet.cluster.result(fleet.host(1).closeAsync());
+
+        assertThat(fleet.transfers).isEqualTo(3);
+        assertThat(fleet.host(2).status().leaders() + fleet.host(3).status().leaders())
+                .isEqualTo(9);
     }
 
     @Test
