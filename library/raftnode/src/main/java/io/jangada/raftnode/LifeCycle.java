@@ -208,7 +208,7 @@ final class LifeCycle {
         saveAddresses(config);
         prepareLog(config);
         if (setting.ownsNetwork()) {
-            ConfigChecks.compareAddresses(config, parts.memberId(), setting.bound().get());
+            ConfigChecks.compareAddresses(config, parts, setting.bound().get());
         }
         for (Member member : config.members()) {
             if (member.id() != parts.memberId() && !member.addresses().isEmpty()) {

@@ -41,17 +41,22 @@ public final class ConfigChecks {
         }
     }
 
-    /** Warns if the peers look for {@code member} at other ports than {@code bound}. This is no error: the network may map ports. */
-    public static void compareAddresses(GroupConfig config, long member, List<HostPort> bound) {
+    /** Warns if the peers look for this member at other ports than {@code bound}. This is no error: the network may map ports. */
+    public static void compareAddresses(GroupConfig config, HostParts host, List<HostPort> bound) {
+        long member = host.memberId();
         List<HostPort> configured = config.members().stream().filter(one -> one.id() == member)
                 .flatMap(one -> one.addresses().stream()).toList();
         boolean isReached = configured.stream().anyMatch(address -> bound.stream()
                 .anyMatch(own -> own.port() == address.port()));
         if (!configured.isEmpty() && !bound.isEmpty() && !isReached) {
-            LOGGER.log(Level.WARNING, "member " + Long.toHexString(member)
-                    + " listens at " + bound + ", but the other members look for it at "
-                    + configured + ": unless that leads here, correct RaftHostBuilder.listen or the"
-                    + " member's address in GroupConfig.members");
+            LOGGER.log(
+                    host.instruments().levels().of(Level.WARNING,
+                            "the member listens at another port", config.group()),
+                    "member " + Long.toHexString(member)
+                            + " listens at " + bound + ", but the other members look for it at "
+                            + configured
+                            + ": unless that leads here, correct RaftHostBuilder.listen or the"
+                            + " member's address in GroupConfig.members");
         }
     }
 }
