@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** TLS between a client and a service. */
 @Tag("thorough")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ClientTlsTest {
+class ServiceTlsTest {
     @TempDir
     Path directory;
     @RegisterExtension
