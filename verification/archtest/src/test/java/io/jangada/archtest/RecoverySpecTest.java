@@ -59,7 +59,7 @@ class RecoverySpecTest {
             discount; ChangesMax = 0;                                               NothingCommittedIsLost
             token;    LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {"wipe"}; OneLeaderATerm
             batch;    LogMax = 4, ChangesMax = 3, Faults = {"crash"};               NothingCommittedIsLost
-            withhold; ChangesMax = 0, Faults = {"discard"};                         NothingCommittedIsLost
+            withhold; ChangesMax = 1, Faults = {"discard"};                         NothingCommittedIsLost
             redraw;   LogMax = 4, FaultsMax = 2, ChangesMax = 0, Faults = {"discard"}; OneLeaderATerm
             """)
     void withoutAGuardSomethingIsLost(String guard, String bounds, String broken) throws Exception {
