@@ -9,6 +9,7 @@
   <packaging>pom</packaging>
   <modules>
     <module>flags</module>
+    <module>sharded-store</module>
     <module>migration</module>
     <module>spring-web</module>
     <module>spring-webflux</module>
