@@ -244,7 +244,8 @@ public final class Membership {
         if (!view.config().isVoter(to)) {
             return unlessMember(view, from);
         }
-        return view.config().isVoter(from) && view.config().incoming().size() > 2
+        // An earlier call may just have made the joint change, in which both members vote.
+        return view.config().incoming().contains(from) && view.config().incoming().size() > 2
                 ? refusal(view, ChangeRefusal.ALREADY_THERE, to)
                 : Optional.empty();
     }

@@ -11,6 +11,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,25 @@ class MemberMoveTest {
         assertThat(next.status().last()).as("a finished move proposes nothing").isEqualTo(last);
         assertThat(hosts.node(1, 1).status().confState())
                 .isEqualTo(ConfState.ofVoters(List.of(1L, 2L, 4L)));
+    }
+
+    /** The moving leader hands over and continues, while its successor repeats the call some tasks later. */
+    @Test
+    void moveThatOverlapsItsRepetitionEndsWell() throws IOException {
+        for (int delay = 0; delay < 120; delay += 7) {
+            Hosts hosts = readyToMove();
+            var first = hosts.lead(3, 1).membership().move(3, member(4), WHILE);
+            RaftNode<Integer> next = hosts.node(1, 1);
+            hosts.cluster.await(() -> next.status().isLeader(), "the hand-over");
+            AtomicInteger tasksLeft = new AtomicInteger(delay);
+            hosts.cluster.await(() -> tasksLeft.getAndDecrement() <= 0, "the delay");
+
+            hosts.done(next.membership().move(3, member(4), WHILE));
+
+            hosts.cluster.result(first);
+            assertThat(next.status().confState()).as("after %d tasks", delay)
+                    .isEqualTo(ConfState.ofVoters(List.of(1L, 2L, 4L)));
+        }
     }
 
     @Test
