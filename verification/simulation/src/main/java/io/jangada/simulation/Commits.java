@@ -34,6 +34,7 @@ final class Commits {
     private final Map<Log, Long> acknowledged = new HashMap<>();
     /** For each term, the first entry of that term that its leader has sent. */
     private final TreeMap<Long, Long> firsts = new TreeMap<>();
+    private final Map<Long, Long> leaders = new HashMap<>();
     private final List<Claim> open = new ArrayList<>();
     private long covered = 1;
 
@@ -97,6 +98,10 @@ final class Commits {
             if (isCovered(leader, one, last, true)) {
                 return one;
             }
+            // The leader of that term counted itself, and may have told its commit index only in an election.
+            if (isCovered(leaders.getOrDefault(one, leader), one, last, true)) {
+                return 0;
+            }
         }
         // The Raft core uses a new configuration slightly before the state machine reports it to
         // this check.
@@ -118,6 +123,7 @@ final class Commits {
      * a possible configuration.
      */
     void elected(long winner, long term, Set<Long> voted) {
+        leaders.put(term, winner);
         if (possible(Long.MAX_VALUE).stream().noneMatch(conf -> isQuorum(conf, voted))) {
             throw new Violation("elected by a quorum", "member " + winner + " leads in term " + term
                     + " by the votes of " + voted + ", in none of " + possible(Long.MAX_VALUE));

@@ -4,8 +4,10 @@ package io.jangada.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -116,6 +119,28 @@ class SimulatorScenariosTest {
                     .noneMatch(name -> name.endsWith(".damaged"));
             assertThat(only.process()).isEmpty();
         });
+    }
+
+    /*
+     * 1. Leader 2 commits entry 2 with member 1, and loses its links before it can say so.
+     * 2. Its vote tells member 1 the commit index, and member 1 announces that as the next leader.
+     * 3. The check must count member 2, although a leader sends no acknowledgement.
+     */
+    @Test
+    void commitThatAnElectionToldCountsTheEarlierLeader() {
+        Commits commits = new Commits();
+        commits.configuration(1,
+                new ConfState(List.of(1L, 2L, 3L), List.of(), List.of(), List.of(), false));
+        commits.elected(2, 2, Set.of(1L, 2L));
+        commits.own(2, 2);
+        commits.acknowledged(1, 2, 2);
+        commits.elected(1, 3, Set.of(1L, 2L));
+
+        commits.committed(1, 3, 2);
+        commits.settle();
+
+        commits.committed(1, 3, 3);
+        assertThatThrownBy(commits::settle).hasMessageContaining("index=3");
     }
 
     private interface Script {
