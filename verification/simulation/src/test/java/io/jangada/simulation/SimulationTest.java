@@ -78,7 +78,7 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void smallMembersAreSparedBeforeAndAfterAProposal() {
-        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 7, 26))
+        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 32, 51))
                 .contains("too large to propose", "too large when applied");
     }
 
