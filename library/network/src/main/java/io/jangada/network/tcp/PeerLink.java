@@ -245,8 +245,8 @@ final class PeerLink {
 
     private void replaceAddress() {
         PeerAddress replacement = replacing.getAndSet(null);
-        if (replacement == null) {
-            return;
+        if (replacement == null || replacement.equals(address)) {
+            return; // Each group that starts repeats its peers' addresses. That must not end the pause before the next attempt.
         }
         address = replacement;
         nextAddress = 0;

@@ -48,6 +48,7 @@ public final class GroupPeers {
         this.background = background;
         file = host.file(config.group());
         file.read().forEach(one -> addresses.put(one.id(), one.addresses()));
+        hasOldAttachment = !addresses.isEmpty() && file.isOfOnlyVoter();
         for (Member member : config.members()) {
             if (!member.addresses().isEmpty() || !addresses.containsKey(member.id())) {
                 addresses.put(member.id(), member.addresses());
@@ -63,7 +64,6 @@ public final class GroupPeers {
         addresses.keySet().removeIf(id -> !present.contains(id)
                 && config.members().stream().noneMatch(one -> one.id() == id));
         addresses.forEach(host::listensAt);
-        hasOldAttachment = file.isOfOnlyVoter();
         lookForVoters(confState);
     }
 
