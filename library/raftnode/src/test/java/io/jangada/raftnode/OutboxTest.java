@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.time.Duration;
@@ -82,6 +83,22 @@ class OutboxTest {
         cluster.loops.runFor(HELD);
         assertThat(sent).filteredOn(Message.AppendRequest.class::isInstance).hasSize(4);
         assertThat(sent).filteredOn(Message.AppendResponse.class::isInstance).hasSize(2);
+    }
+
+    @Test
+    void aFollowerWithAHigherTermTellsTheLeaderUntilItStepsDown() {
+        RaftStatus before = cluster.node(follower).status();
+        long candidate = follower % 3 + 1;
+        cluster.loses = parcel -> parcel.from() == follower;
+        cluster.peers(candidate).send(1, new Message.VoteRequest(candidate, follower,
+                before.term() + 1, before.last(), true, EntryId.ZERO));
+        cluster.loops.runFor(Duration.ofMillis(500));
+        assertThat(cluster.node(follower).status().leader()).isZero();
+
+        cluster.loses = parcel -> false;
+
+        cluster.await(() -> cluster.node(follower).status().leader() != 0,
+                "a leader of the higher term");
     }
 
     @Test

@@ -72,7 +72,8 @@ public final class Outbox {
         if (isWithheld.test(response)) {
             return;
         }
-        if (response instanceof Message.AppendResponse next) {
+        // Index 0 acknowledges nothing: it tells an outdated leader the new term, in place of the answer to its heartbeat.
+        if (response instanceof Message.AppendResponse next && next.index() > 0) {
             Message.AppendResponse last = acknowledged;
             if (last != null && last.index() == next.index() && last.term() == next.term()
                     && last.to() == next.to()) {
