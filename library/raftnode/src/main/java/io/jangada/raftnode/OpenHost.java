@@ -123,7 +123,7 @@ final class OpenHost {
                 member.saved().run().nonce());
         introductions = new Introductions(parts, member, from.version(), this::fail);
         placement = new Placement(parts, from.balancesLeaders(), closing::get);
-        liveness = new Liveness(parts, member.saved().run().nonce(), unknownGroups::heard);
+        liveness = new Liveness(parts, member.saved().run().nonce(), unknownGroups);
         lifeCycle = new LifeCycle(parts, walLoop, introductions, liveness, placement, groups,
                 closing::get,
                 new LifeCycle.Setting(from.wal().recordBytesMax(),

@@ -8,6 +8,8 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -207,6 +209,49 @@ class SleepTest {
 
         assertThat(cluster.node(4).status().applied())
                 .isEqualTo(cluster.node(1).status().applied());
+    }
+
+    @Test
+    void aMemberThatReturnsToAnEarlierReleaseGetsHeartbeatsAgain() throws IOException {
+        Cluster cluster = sleeping();
+        KnownPeers third = cluster.peers(3);
+        third.losesNote = note -> {
+            PeerMessage message = PeerMessage.decode(note).orElseThrow();
+            if (message instanceof PeerMessage.Introduction own && own.knowsManyGroups()) {
+                third.sendNote(1, note.slice(0, note.size() - 1)); // Without that flag.
+                return true;
+            }
+            return message instanceof PeerMessage.HostHeartbeat;
+        };
+        cluster.loops.runFor(WHILE);
+        sent.clear();
+
+        cluster.loops.runFor(Duration.ofSeconds(1));
+
+        assertThat(sent)
+                .filteredOn(message -> message instanceof Message.Heartbeat && message.from() == 1
+                        && message.to() == 3)
+                .hasSize(10 * cluster.running(1).host().status().leaders()).isNotEmpty();
+    }
+
+    @Test
+    void aHostWarnsOfAPeersGroupOnlyAfterItHasStoppedStartingGroups() throws IOException {
+        Cluster cluster = sleeping();
+        try (LogLines log = new LogLines(UnknownGroups.class)) {
+            cluster.startGroup(1, 99, GroupStart.NEW);
+            for (long group = 10; group < 15; group++) {
+                cluster.loops.runFor(WHILE);
+                for (long id = 1; id <= 3; id++) {
+                    cluster.startGroup(id, group, GroupStart.NEW);
+                }
+            }
+            assertThat(log.beginningWith("peer")).isEmpty();
+
+            cluster.loops.runFor(Cluster.LONG);
+
+            assertThat(log.beginningWith("peer")).hasSize(2)
+                    .allMatch(line -> line.contains("runs group 99"));
+        }
     }
 
     @Test

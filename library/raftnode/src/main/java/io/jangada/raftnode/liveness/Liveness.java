@@ -31,6 +31,8 @@ public final class Liveness {
     /** Learns of the groups that run on a peer, but not on this host. */
     public interface Unknown {
         void heard(long group, long peer);
+
+        void groupStarted();
     }
 
     private record Arrival(long peer, HostHeartbeat heartbeat) {}
@@ -51,6 +53,8 @@ public final class Liveness {
     private long lastTableId;
     private boolean isOn;
     private boolean isUnknownScheduled;
+    /** Whether a group has started since the last {@link #scheduleUnknown}. */
+    private boolean hasStartedGroup;
 
     /** @param run a random number for this run of the member */
     public Liveness(HostParts host, long run, Unknown unknown) {
@@ -116,6 +120,8 @@ public final class Liveness {
     void add(long group, Sleep sleep) {
         groups.put(group, sleep);
         isOn |= groups.size() > 1;
+        unknown.groupStarted();
+        hasStartedGroup = true;
     }
 
     void remove(long group, Sleep sleep) {
@@ -206,15 +212,23 @@ public final class Liveness {
             sleep.rowChanged(peer);
         } else if (!row(peer, group).isAbsent()) {
             unknown.heard(group, peer);
-            if (!isUnknownScheduled) {
-                isUnknownScheduled = true;
-                host.nodeLoop().schedule(this::repeatUnknown, UNKNOWN_NANOS);
-            }
+            scheduleUnknown();
+        }
+    }
+
+    private void scheduleUnknown() {
+        if (!isUnknownScheduled) {
+            isUnknownScheduled = true;
+            hasStartedGroup = false;
+            host.nodeLoop().schedule(this::repeatUnknown, UNKNOWN_NANOS);
         }
     }
 
     private void repeatUnknown() {
         isUnknownScheduled = false;
+        if (hasStartedGroup) {
+            scheduleUnknown();
+        }
         peers.forEach(
                 (id, peer) -> peer.groups().stream().filter(group -> !groups.containsKey(group))
                         .forEach(group -> unknown.heard(group, id)));

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.messages;
 
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.liveness.Liveness;
 import io.jangada.raftnode.loops.LogBursts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -13,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Notices that a peer runs a group that this host does not have: one of the two may have the wrong number. A host starts its groups one
  * after the other, so it waits a while before it says so. Thread-safe: a concurrent map.
  */
-public final class UnknownGroups {
+public final class UnknownGroups implements Liveness.Unknown {
     private static final Logger LOGGER = System.getLogger(UnknownGroups.class.getName());
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int GROUPS_MAX = 100;
@@ -32,7 +33,14 @@ public final class UnknownGroups {
         this.clock = clock;
     }
 
+    /** Starts the wait again, because this host has started a group. */
+    @Override
+    public void groupStarted() {
+        since.values().removeIf(first -> first != LOGGED);
+    }
+
     /** A message of {@code group} has come from {@code peer}, and the group does not run here. */
+    @Override
     public void heard(long group, long peer) {
         Long first = since.get(group);
         if (first == null) {
