@@ -253,6 +253,10 @@ class PagedRecoveryTest {
         start(host, groups);
         for (int i = 0; i < 10 + groups / 100 && votingCount(host) < groups; i++) {
             run(1);
+            HostStatus status = cluster.running(host).host().status();
+            assertThat(status.groups() - status.awake())
+                    .as("the groups that wait for their turn sleep")
+                    .isGreaterThanOrEqualTo(status.abstaining() - 512);
         }
         assertThat(votingCount(host)).isEqualTo(groups);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("thorough")
 class ScalingTest {
     private static final int HOSTS = 20;
-    private static final int HEARTBEATS_PER_SECOND = 10;
+    private static final int HEARTBEATS_PER_SECOND = 4;
     private static final int ELECTION_TICKS = 10;
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long VICTIM = 1;

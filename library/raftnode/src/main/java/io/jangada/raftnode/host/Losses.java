@@ -9,6 +9,9 @@ public interface Losses {
     /** Whether the loss affects the whole directory. A group that starts later has then lost data too. */
     boolean coversAllGroups();
 
+    /** Whether the group has lost data, and its recovery must wait until other groups have recovered. */
+    boolean isQueued(long group);
+
     /** Whether the group has recovered in this run, and lost nothing since. */
     boolean hasRecovered(long group);
 

@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * The exchange of {@link HostHeartbeat}s with one peer. It has the shortest heartbeat interval and election timeout of the groups that the
+ * The exchange of {@link HostHeartbeat}s with one peer. Its pace follows the shortest election timeout of the groups that the
  * two hosts have shared. Belongs to the node loop.
  */
 final class PeerHost {
     /** Changes and confirmations wait this long, so that one heartbeat carries those of many groups. */
     private static final long GATHER_NANOS = Duration.ofMillis(5).toNanos();
     /** The number of intervals after which this host repeats changes that the peer has not confirmed. */
-    private static final int REPEAT_INTERVALS = 3;
+    private static final int REPEAT_INTERVALS = 2;
+    /** Changes do not wait for the interval, so it may be longer than that of a group. */
+    private static final int BEATS_PER_TIMEOUT = 4;
     private static final long INTERVAL_NANOS_MIN = Duration.ofMillis(1).toNanos();
     private static final long INTERVAL_NANOS_MAX = Duration.ofSeconds(1).toNanos();
     private static final long TIMEOUT_NANOS_MAX = Duration.ofSeconds(10).toNanos();
@@ -48,7 +50,8 @@ final class PeerHost {
     /** Tells the peer this member's part in a group. */
     void tell(GroupConfig group, Row row) {
         long tickNanos = group.tick().toNanos();
-        intervalNanos = Math.min(intervalNanos, tickNanos * group.heartbeatTicks());
+        intervalNanos = Math.min(intervalNanos, Math.max(tickNanos * group.heartbeatTicks(),
+                tickNanos * group.electionTimeoutTicks() / BEATS_PER_TIMEOUT));
         timeoutNanos = Math.min(timeoutNanos, tickNanos * group.electionTimeoutTicks());
         if (own.put(group.group(), row) && intervalsToRepeat == 0) {
             sendSoon();

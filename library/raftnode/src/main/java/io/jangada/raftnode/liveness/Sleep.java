@@ -87,7 +87,8 @@ public final class Sleep {
         BasicStatus status = core.basicStatus();
         Row own = ownRow(status, votes);
         rows.tell(own);
-        if (isIdle && isSettled(status) && peersAllowSleep(own, status, votes)) {
+        if (isIdle && (own.isAbsent() || isSettled(status))
+                && peersAllowSleep(own, status, votes)) {
             ticker.sleep();
             parts.standing().asleep(true);
         } else {
@@ -108,6 +109,9 @@ public final class Sleep {
         if (status.softState().role() == RoleName.LEADER) {
             return Row.leads(core.term());
         }
+        if (parts.host().losses().isQueued(parts.config().group())) {
+            return Row.ABSENT; // The leader wakes this member when it begins the repair.
+        }
         // The leader sleeps without knowing whether its last commit index has arrived.
         boolean missesCommit = status.hardState().commit() < status.last().index()
                 && unheardTicks > parts.config().heartbeatTicks();
@@ -125,8 +129,8 @@ public final class Sleep {
     private boolean peersAllowSleep(Row own, BasicStatus status, boolean votes) {
         return switch (own.state()) {
             case LEADS -> allFollow(status.last().index());
-            case FOLLOWS -> true;
-            case WAITS, ABSENT -> core.leader() == 0 && (!votes || isCutOff());
+            case FOLLOWS, ABSENT -> true;
+            case WAITS -> core.leader() == 0 && (!votes || isCutOff());
         };
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -154,6 +155,13 @@ public final class MemberFile implements Losses {
     @Override
     public boolean has(long group) {
         return lost.contains(group);
+    }
+
+    @Override
+    public boolean isQueued(long group) {
+        Map<Long, Boolean> recorded = saved.losses;
+        return recorded.size() == MemberRecord.LOSSES_MAX && has(group)
+                && !recorded.containsKey(group);
     }
 
     @Override

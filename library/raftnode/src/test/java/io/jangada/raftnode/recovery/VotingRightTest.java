@@ -62,6 +62,11 @@ class VotingRightTest {
         private @Nullable List<Runnable> waiting;
 
         @Override
+        public boolean isQueued(long group) {
+            return false;
+        }
+
+        @Override
         public boolean has(long group) {
             return lost;
         }

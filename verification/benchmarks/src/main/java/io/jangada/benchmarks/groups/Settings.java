@@ -16,7 +16,7 @@ final class Settings {
     @Option(names = "--phases", split = ",", defaultValue = "IDLE,HEAP,KILL,BUSY", description = "What to measure after the start (default: ${DEFAULT-VALUE}).")
     List<Phase> phases = new ArrayList<>();
 
-    @Option(names = "--rest", defaultValue = "5", description = "Seconds between the start and the next phase (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rest", defaultValue = "20", description = "Seconds between the start and the next phase (default: ${DEFAULT-VALUE}).")
     int restSeconds;
 
     @Option(names = "--idle", defaultValue = "8", description = "Seconds measured without load (default: ${DEFAULT-VALUE}).")

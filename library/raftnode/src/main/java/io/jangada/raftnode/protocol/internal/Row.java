@@ -15,7 +15,7 @@ public record Row(State state, long term) {
     public static final Row WAITS = new Row(State.WAITS, 0);
 
     public enum State {
-        /** The group does not run on the host. */
+        /** The group does not run on the host, or waits for its turn to recover. */
         ABSENT(0),
         /** The member needs the heartbeats of a leader. */
         WAITS(1),
