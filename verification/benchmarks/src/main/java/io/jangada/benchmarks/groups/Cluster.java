@@ -148,6 +148,15 @@ final class Cluster implements AutoCloseable {
                 / (System.nanoTime() - begunNanos);
     }
 
+    /** The processor time of all hosts' JIT compilers. */
+    long compilerNanos() throws IOException {
+        long nanos = 0;
+        for (HostProcess host : hosts.values()) {
+            nanos += host.compilerNanos();
+        }
+        return nanos;
+    }
+
     /** The threads of all hosts together, with those of their JVMs. */
     long threadCount() throws IOException {
         long count = 0;

@@ -10,6 +10,7 @@ enum Row {
     LEADERS("leaders on each host", "%s"), //
     THREADS("threads, all hosts together", "%,d"), //
     IDLE("idle cores, all hosts together", "%.3f"), //
+    COMPILING("of these, the JIT compilers", "%.3f"), //
     HEAP("heap for each idle group and member", "%,.1f KiB"), //
     FAILOVER("all groups lead again after `kill -9` of a host", "%.1f s"), //
     RESTART("that host votes again in all groups", "%.1f s"), //

@@ -85,7 +85,11 @@ final class Trial {
 
     private void idle(Cluster cluster) throws IOException, InterruptedException {
         measuring = Row.IDLE;
+        long compilerNanos = cluster.compilerNanos();
+        long begunNanos = System.nanoTime();
         put(Row.IDLE, cluster.cores(Duration.ofSeconds(settings.idleSeconds)));
+        put(Row.COMPILING, Math.max(0, cluster.compilerNanos() - compilerNanos) / 1e9
+                / secondsSince(begunNanos));
     }
 
     private void heap(Cluster cluster) throws IOException, InterruptedException {
