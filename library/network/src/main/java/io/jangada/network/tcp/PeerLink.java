@@ -245,8 +245,8 @@ final class PeerLink {
 
     private void replaceAddress() {
         PeerAddress replacement = replacing.getAndSet(null);
-        if (replacement == null || replacement.equals(address)) {
-            return; // Each group that starts repeats its peers' addresses. That must not end the pause before the next attempt.
+        if (replacement == null) {
+            return;
         }
         address = replacement;
         nextAddress = 0;

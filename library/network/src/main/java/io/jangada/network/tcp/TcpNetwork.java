@@ -254,7 +254,8 @@ public final class TcpNetwork implements Network {
         if (removed.remove(peer.id())) {
             refused = Set.copyOf(removed);
         }
-        addresses.put(peer.id(), peer);
+        // Each group that starts repeats its peers' addresses. That must not end the pause before the next attempt.
+        boolean isNews = !peer.equals(addresses.put(peer.id(), peer));
         NetworkListener to = listener;
         if (to == null || closed) {
             return;
@@ -262,7 +263,7 @@ public final class TcpNetwork implements Network {
         PeerLink link = links.get(peer.id());
         if (link == null) {
             link(peer, to);
-        } else {
+        } else if (isNews) {
             link.update(peer);
         }
     }

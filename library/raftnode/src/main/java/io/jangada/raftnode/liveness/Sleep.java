@@ -22,7 +22,7 @@ import java.util.Map;
  * without a leader  it cannot win an election: it may not vote, or no peer runs the group
  * </pre>
  *
- * <p>Each task of the group wakes it, and so does each change of a peer's {@link Row}. Safety does not depend on this class. To the core,
+ * <p>Each task of the group wakes it, and so does a change of a {@link Row} on which its sleep depends. Safety does not depend on this class. To the core,
  * sleep is only a slow clock, and leases do not count ticks.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
@@ -177,6 +177,10 @@ public final class Sleep {
     }
 
     void rowChanged(long peer) {
+        if (core.leader() != 0 && !isSelf(core.leader()) && peer != core.leader()
+                && rows.members().contains(peer) && row(peer).state() != Row.State.LEADS) {
+            return; // One follower's row means nothing to another.
+        }
         wake();
         rows.peerChanged(peer);
         if (peer == core.leader() && row(peer).isAbsent()) {

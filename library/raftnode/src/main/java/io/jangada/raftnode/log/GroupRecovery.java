@@ -203,7 +203,8 @@ public final class GroupRecovery {
          * These entries have an earlier term than the mark. Terms never decrease along a log, so
          * the entries come from the log that a snapshot replaced.
          */
-        if (lastIndex > mark.index() && term(mark.index() + 1) < mark.id().term()) {
+        if (lastIndex > mark.index() && !Generations.isEmptyStart(mark.id())
+                && term(mark.index() + 1) < mark.id().term()) {
             lastIndex = mark.index();
         }
     }

@@ -106,6 +106,9 @@ public final class Inbox {
 
     /** Records that the process of {@code peer} has ended. If it led, this member looks for a successor. */
     public void gone(long peer) {
+        if (parts.standing().isAsleep() && parts.standing().leader() != peer) {
+            return;
+        }
         parts.nodeLoop().execute(() -> {
             lost.gone(peer);
             if (peer == parts.standing().leader()) {
