@@ -6,7 +6,7 @@ import io.jangada.raftnode.ResultCodec;
 
 /** A group's answer to a command or a query. Only a command that is {@code OK} has had an effect. */
 record Reply(Status status, String text) {
-    /** Sessions store the ordinals, so add new constants at the end. */
+    /** Sessions store these names, so do not change them. */
     enum Status {
         OK, ABSENT, WRONG_SHARD, INVALID
     }
@@ -18,13 +18,13 @@ record Reply(Status status, String text) {
     static final ResultCodec<Reply> CODEC = new ResultCodec<>() {
         @Override
         public Bytes encode(Reply reply) {
-            return Bytes.wrap(new byte[]{(byte) reply.status.ordinal()})
-                    .concat(Bytes.utf8(reply.text));
+            return Bytes.utf8(reply.status.name() + " " + reply.text);
         }
 
         @Override
         public Reply decode(Bytes bytes) {
-            return new Reply(Status.values()[bytes.at(0)], bytes.slice(1, bytes.size()).toUtf8());
+            Words words = new Words(bytes.toUtf8());
+            return new Reply(Status.valueOf(words.next("status")), words.rest());
         }
     };
 

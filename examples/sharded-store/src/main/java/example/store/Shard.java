@@ -54,7 +54,7 @@ record Shard(long id, Slots slots, List<Long> hosts, Plan plan) {
     }
 
     static Shard parse(String line) {
-        String[] words = line.split(" ");
+        String[] words = line.split(" ", -1);
         Plan plan = switch (words[3]) {
             case "stay" -> new Stay();
             case "move" -> new Move(Long.parseLong(words[4]), Long.parseLong(words[5]));

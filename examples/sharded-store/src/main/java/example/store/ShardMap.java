@@ -50,7 +50,7 @@ record ShardMap(long version, int firstCount, List<HostPort> hosts, List<Shard> 
     }
 
     static ShardMap parse(String text) {
-        String[] head = text.lines().findFirst().orElseThrow().split(" ");
+        String[] head = text.lines().findFirst().orElseThrow().split(" ", -1);
         long version = Long.parseLong(head[0]);
         return version == 0
                 ? NONE

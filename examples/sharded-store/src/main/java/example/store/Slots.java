@@ -21,7 +21,7 @@ record Slots(int from, int to) {
     }
 
     static Slots parse(String text) {
-        String[] ends = text.split("-");
+        String[] ends = text.split("-", -1);
         return new Slots(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]));
     }
 
