@@ -206,15 +206,14 @@ final class RunningNode<R> {
         rounds = new ReadRounds(node, parts.nodeLoop(), applier, host.random().nextLong(),
                 config.limits().pendingReadsMax(), ticker.in(READ_RETRY_NANOS));
         reads = new LocalReads(parts, rounds, applier, ticker, clock, stopped::get);
+        LongPredicate counts = peer -> host.network().isConnected(peer)
+                && introductions.recovery().isIntact(votingGroup, peer);
         firstElection = new FirstElection(config, host.memberId(),
-                peer -> host.network().isConnected(peer)
-                        && (!sleep.isPossible() || (sleep.isPresent(peer)
-                                && introductions.recovery().isIntact(votingGroup, peer))),
+                peer -> sleep.isPossible()
+                        ? sleep.isPresent(peer) && counts.test(peer)
+                        : host.network().isConnected(peer),
                 FirstElection.Core.of(node));
-        membership = new Membership(parts, node, ticker,
-                peer -> host.network().isConnected(peer)
-                        && introductions.recovery().isIntact(votingGroup, peer),
-                this::changeMembership,
+        membership = new Membership(parts, node, ticker, counts, this::changeMembership,
                 this::transferLeadership, stopped::get);
         seat = new Seat(parts, core, votingGroup.votingRight()::votes, this::transferLeadership);
         exporter = new Exporter(parts, this, guarded);

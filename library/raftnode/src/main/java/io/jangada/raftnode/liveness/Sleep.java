@@ -177,15 +177,20 @@ public final class Sleep {
     }
 
     void rowChanged(long peer) {
-        if (core.leader() != 0 && !isSelf(core.leader()) && peer != core.leader()
-                && rows.members().contains(peer) && row(peer).state() != Row.State.LEADS) {
-            return; // One follower's row means nothing to another.
+        if (isFellowFollower(peer)) {
+            return;
         }
         wake();
         rows.peerChanged(peer);
         if (peer == core.leader() && row(peer).isAbsent()) {
             parts.nodeLoop().execute(() -> countSilence(peer));
         }
+    }
+
+    private boolean isFellowFollower(long peer) {
+        long leader = core.leader();
+        return leader != 0 && !isSelf(leader) && peer != leader && rows.members().contains(peer)
+                && row(peer).state() != Row.State.LEADS;
     }
 
     /* Gives the core the ticks that it has slept through since its leader fell silent. Otherwise the election would take a timeout longer. */
