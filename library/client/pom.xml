@@ -34,6 +34,12 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <!-- Makes the certificates of the tests. -->
+        <dependency>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcpkix-jdk18on</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>
