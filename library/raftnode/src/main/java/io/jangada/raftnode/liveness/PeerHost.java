@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  */
 final class PeerHost {
     /** Changes and confirmations wait this long, so that one heartbeat carries those of many groups. */
-    private static final long GATHER_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long GATHER_NANOS = Duration.ofMillis(5).toNanos();
     /** The number of intervals after which this host repeats changes that the peer has not confirmed. */
     private static final int REPEAT_INTERVALS = 2;
     /** Changes do not wait for the interval, so it may be longer than that of a group. */
@@ -135,7 +135,7 @@ final class PeerHost {
             host.nodeLoop().schedule(() -> {
                 isSendScheduled = false;
                 send();
-            }, Math.min(GATHER_NANOS, intervalNanos / 10));
+            }, Math.min(GATHER_NANOS, intervalNanos));
         }
     }
 

@@ -28,8 +28,6 @@ final class PageSender {
     /** The ticks of 100 ms before a page is repeated. The wait doubles, so that repetitions do not fill a slow link. */
     private static final int WAIT_TICKS_MIN = 2;
     private static final int WAIT_TICKS_MAX = 16;
-    /** After so many pages in one tick, only full ones leave. Otherwise a quick link would carry two pages for each group that starts. */
-    private static final int PAGES_PER_TICK_MAX = 3;
 
     /** A page without an answer. {@code groups} are the starts of groups for which its reports speak. */
     private record Open(List<VotingGroup> groups, Map<Long, GroupReport> reports, Set<Long> gone,
@@ -51,7 +49,6 @@ final class PageSender {
     private Run follows = Run.NONE;
     private int waitTicks;
     private int waitedTicks;
-    private int pagesInTick;
 
     PageSender(long peer, Network network, LossCheck check) {
         this.peer = peer;
@@ -77,15 +74,13 @@ final class PageSender {
     }
 
     void tick() {
-        pagesInTick = 0;
         waitedTicks = Math.min(waitedTicks + 1, WAIT_TICKS_MAX);
         isWanted |= !refused.isEmpty();
     }
 
     /** Sends the next page or repeats the open one, if that is due. */
     void maybeSend() {
-        int dueMin = pagesInTick < PAGES_PER_TICK_MAX ? 1 : ReportPage.GROUPS_MAX;
-        boolean isDue = open == null ? isWanted || due.size() >= dueMin : waitedTicks >= waitTicks;
+        boolean isDue = open == null ? isWanted || !due.isEmpty() : waitedTicks >= waitTicks;
         if (!isDue || !network.isConnected(peer)) {
             return;
         }
@@ -102,7 +97,6 @@ final class PageSender {
 
     private Open nextPage() {
         number++;
-        pagesInTick++;
         isWanted = false;
         List<VotingGroup> groups = new ArrayList<>();
         Map<Long, GroupReport> reports = new HashMap<>();
