@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,40 @@ class RejoinTest {
         startOn(cluster, wiped, new MemoryDisk());
 
         awaitRejoin(cluster, wiped);
+        canElectWith(cluster, wiped);
+    }
+
+    /**
+     * The wiped member catches up, and then gets no more entries. The others commit its promotion, and cut their logs behind it. So the
+     * member becomes a voter by a snapshot, which does not name the token of its loss.
+     */
+    @Test
+    void aMemberWhosePromotionComesInASnapshotVotesAgain() throws IOException {
+        Cluster cluster = Cluster.of(3, group -> group.snapshotCount(5).catchUpEntries(1));
+        propose(cluster, "first", 20);
+        long leader = cluster.awaitLeader();
+        long wiped = follower(cluster);
+        Supplier<ConfState> members = () -> cluster.node(leader).status().confState();
+        cluster.crash(wiped);
+        startOn(cluster, wiped, new MemoryDisk());
+        cluster.await(() -> members.get().learners().contains(wiped), "a learner");
+        long demotion = cluster.node(leader).status().last().index();
+        cluster.loses = parcel -> parcel.to() == wiped
+                && cluster.node(leader).status().last().index() > demotion;
+        cluster.await(() -> members.get().voters().contains(wiped), "a voter");
+        propose(cluster, "second", 20);
+        // The first leader would keep its log for the member.
+        cluster.result(cluster.node(leader).transferLeadership(1 + 2 + 3 - leader - wiped));
+        cluster.hub.cut(wiped, cluster.awaitLeader());
+        cluster.loops.runFor(WHILE);
+        propose(cluster, "third", 20);
+        assertThat(cluster.node(wiped).status().votes()).isFalse();
+
+        cluster.loses = parcel -> false;
+        cluster.hub.heal();
+
+        cluster.await(() -> cluster.node(wiped).status().votes(), "the member votes again");
+        awaitEqual(cluster);
         canElectWith(cluster, wiped);
     }
 

@@ -36,6 +36,8 @@ import java.util.function.LongPredicate;
  * <li>It resets the member's progress, and probes how much of the log the member still has.
  * <li>It makes the member a learner, if the other voters can form a quorum without it.
  * <li>Once the member has caught up, it gives the member its former role. This change carries the token of the loss.
+ * <li>If the member still reports the loss 5 s later, it repeats the token in a change that changes nothing. The member may have got its
+ *     role from a snapshot, which has no token.
  * </ol>
  *
  * <p>The report and the configuration show which step is next, so a new leader can continue the repair. Belongs to the node loop.
@@ -43,6 +45,7 @@ import java.util.function.LongPredicate;
 public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long REPEAT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Bytes PREFIX = Bytes.utf8("jangada-rejoin:");
 
     private final GroupParts parts;
@@ -50,6 +53,8 @@ public final class Rejoin {
     private final Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership;
     /** By member, the token of the loss for which this leader has reset the member's progress. */
     private final Map<Long, Long> resetTokens = new HashMap<>();
+    /** By member, since when it reports a loss that the group has repaired. */
+    private final Map<Long, Long> unawareSinceNanos = new HashMap<>();
     private boolean isChangePending;
     /** The members that have reported a loss while this member knew no leader. */
     private final Set<Long> withLoss = new TreeSet<>();
@@ -69,6 +74,7 @@ public final class Rejoin {
     /** Starts over after a change of leader, because the core has dropped the members' progress. */
     public void leaderChanged() {
         resetTokens.clear();
+        unawareSinceNanos.clear();
         withLoss.clear();
         stuckSinceNanos = OptionalLong.empty();
         isStuck = false;
@@ -92,12 +98,13 @@ public final class Rejoin {
      * @param isSelfIntact false if this member has lost data too
      */
     void receiveLoss(long peer, Loss loss, boolean isSelfIntact) {
+        unawareSinceNanos.remove(peer);
         ConfState conf = parts.standing().confState();
         if (parts.standing().leader() == 0) {
             withLoss.add(peer);
             warnIfStuck(conf, isSelfIntact);
         }
-        if (parts.standing().leader() != parts.memberId() || conf.isJoint() || isChangePending) {
+        if (!mayChange()) {
             return;
         }
         Long before = resetTokens.put(peer, loss.token());
@@ -110,9 +117,23 @@ public final class Rejoin {
                 change(peer, ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
             }
         } else if (conf.learners().contains(peer)) {
-            CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(
-                    status -> parts.nodeLoop().execute(() -> maybeEndRecovery(peer, loss, status)));
+            maybeEndRecovery(peer, loss,
+                    loss.wasVoter() ? ConfChangeType.ADD_NODE : ConfChangeType.ADD_LEARNER_NODE);
         }
+    }
+
+    /** Handles a loss whose token this member has applied. Most such reports are only late, and stop by themselves. */
+    void receiveRepairedLoss(long peer, Loss loss) {
+        long nowNanos = parts.host().loops().clock().nanos();
+        if (mayChange() && nowNanos
+                - unawareSinceNanos.computeIfAbsent(peer, ignored -> nowNanos) >= REPEAT_NANOS) {
+            maybeEndRecovery(peer, loss, ConfChangeType.UPDATE_NODE);
+        }
+    }
+
+    private boolean mayChange() {
+        return parts.standing().leader() == parts.memberId()
+                && !parts.standing().confState().isJoint() && !isChangePending;
     }
 
     /**
@@ -159,15 +180,19 @@ public final class Rejoin {
         return id == parts.memberId() || parts.host().network().isConnected(id);
     }
 
-    private void maybeEndRecovery(long peer, Loss loss, Status status) {
+    /* Proposes the change with the token, if the peer has caught up. */
+    private void maybeEndRecovery(long peer, Loss loss, ConfChangeType type) {
+        CompletableFuture<?> unusedEnd = node.fullStatus()
+                .thenAccept(status -> parts.nodeLoop().execute(() -> {
+                    if (hasCaughtUp(peer, status) && mayChange()) {
+                        change(peer, type, context(loss.token()));
+                    }
+                }));
+    }
+
+    private static boolean hasCaughtUp(long peer, Status status) {
         Progress progress = status.progress().get(peer);
-        if (progress != null && !isChangePending
-                && progress.match() >= status.basic().hardState().commit()
-                && parts.standing().leader() == parts.memberId()) {
-            change(peer, loss.wasVoter()
-                    ? ConfChangeType.ADD_NODE
-                    : ConfChangeType.ADD_LEARNER_NODE, context(loss.token()));
-        }
+        return progress != null && progress.match() >= status.basic().hardState().commit();
     }
 
     private void change(long peer, ConfChangeType type, Bytes context) {
@@ -176,6 +201,7 @@ public final class Rejoin {
                         + " member={1} step={2}",
                 parts.config().group(), Long.toHexString(peer), type);
         isChangePending = true;
+        unawareSinceNanos.remove(peer);
         CompletableFuture<?> unusedEnd = changeMembership
                 .apply(new ConfChange.V2(ConfChangeTransition.AUTO,
                         List.of(new ConfChangeSingle(type, peer)), context))

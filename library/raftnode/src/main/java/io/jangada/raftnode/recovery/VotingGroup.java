@@ -31,10 +31,15 @@ public record VotingGroup(GroupParts parts, VotingRight votingRight,
         return !isOwn(promise) && promise.term() < parts.durable().term();
     }
 
-    /** Takes the next step of the repair if {@code report} names a loss. Ignores a late report of a loss that has ended. Node loop. */
+    /** Takes the next step of the repair if {@code report} names a loss. Node loop. */
     void maybeRepair(long peer, GroupReport report) {
         Report.Loss loss = report.loss();
-        if (loss != null && !acknowledgements.isIntact(peer, report)) {
+        if (loss == null) {
+            return;
+        }
+        if (acknowledgements.isIntact(peer, report)) {
+            rejoin.receiveRepairedLoss(peer, loss);
+        } else {
             rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
         }
     }
