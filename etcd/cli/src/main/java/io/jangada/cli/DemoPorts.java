@@ -19,7 +19,7 @@ import java.util.Properties;
  * is a part of the membership.
  */
 final class DemoPorts {
-    private static final String FILE = "demo.properties";
+    static final String FILE = "demo.properties";
     private static final int[] PREFERRED_CLIENT_PORTS = {2379, 22379, 32379};
 
     private DemoPorts() {}
@@ -128,7 +128,7 @@ final class DemoPorts {
         }
     }
 
-    private static void write(Path file, List<DemoMember.Address> addresses) throws IOException {
+    static void write(Path file, List<DemoMember.Address> addresses) throws IOException {
         var properties = new Properties();
         for (DemoMember.Address address : addresses) {
             properties.setProperty(address.name() + ".client-port",

@@ -44,6 +44,7 @@ class DemoConsoleIT {
 
     @BeforeAll
     static void start() throws Exception {
+        RunningDemo.reservePorts(folder);
         demo = RunningDemo.start(Program.path(), folder);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.jangada.network.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -54,6 +56,17 @@ final class RunningDemo implements AutoCloseable {
             demo.close();
             throw failed;
         }
+    }
+
+    /** Gives the demo in {@code folder} ports of its own. Otherwise two test classes that run at once both find the default ports free. */
+    static void reservePorts(Path folder) throws IOException {
+        var members = new ArrayList<DemoMember.Address>();
+        for (String name : List.of("m1", "m2", "m3")) {
+            List<Integer> ports = FreePorts.reserve(2);
+            members.add(new DemoMember.Address(name, ports.getFirst(), ports.getLast()));
+        }
+        DemoPorts.write(Files.createDirectories(folder.resolve("demo")).resolve(DemoPorts.FILE),
+                members);
     }
 
     /** Asks {@code condition} again and again until it holds. */
