@@ -238,7 +238,7 @@ final class RunningNode<R> {
         RunningNode<R> started = new RunningNode<>(config, host, machine, recovered, snapshots,
                 peers, introductions, liveness);
         LOGGER.log(started.parts.standing().level(Level.INFO, "group started"),
-                "group started group={0} member={1} applied={2} last={3}",
+                "group started group={0,number,#} member={1} applied={2} last={3}",
                 config.group(), Long.toHexString(host.memberId()), recovered.applied().last(),
                 recovered.storage().lastIndex());
         started.parts.nodeLoop().execute(started::begin);

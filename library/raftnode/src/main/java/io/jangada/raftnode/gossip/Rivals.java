@@ -49,7 +49,7 @@ final class Rivals {
                             + " writes: member {1} leads one alone, and member {2} leads members that have"
                             + " begun it anew. Stop those whose writes are to be given up, empty their"
                             + " directories, start them with GroupStart.JOIN, and let the leader add them"
-                            + " group={0}",
+                            + " group={0,number,#}",
                     group.id(), Long.toHexString(parts.memberId()),
                     Long.toHexString(leader));
         }

@@ -294,7 +294,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         parts.storage().compact(mark.index());
         parts.host().writer().mark(this, mark);
         moveFirstIndex();
-        LOGGER.log(Level.DEBUG, "log cut group={0} first={1}", group(), firstIndex);
+        LOGGER.log(Level.DEBUG, "log cut group={0,number,#} first={1}", group(), firstIndex);
     }
 
     @Override

@@ -231,7 +231,7 @@ public final class Standing {
         leader = now;
         changed.run();
         LOGGER.log(level(Level.INFO, "leader changed"),
-                "leader changed group={0} member={1} leader={2} term={3}", group,
+                "leader changed group={0,number,#} member={1} leader={2} term={3}", group,
                 Long.toHexString(member), Long.toHexString(now), term);
         tell(one -> one.leaderChanged(now, term));
     }

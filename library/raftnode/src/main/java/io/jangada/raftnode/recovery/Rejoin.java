@@ -163,7 +163,7 @@ public final class Rejoin {
                             + " data, as after their disks were put back to copies that were not made"
                             + " at the same moment. Begin a new cluster with the state of the member whose"
                             + " log ends with the highest term, and then the highest index"
-                            + " group={0} voters={1} in-order={2}",
+                            + " group={0,number,#} voters={1} in-order={2}",
                     parts.config().group(), conf.voters().size(), intactVoters);
         }
     }
@@ -197,7 +197,7 @@ public final class Rejoin {
 
     private void change(long peer, ConfChangeType type, Bytes context) {
         LOGGER.log(parts.standing().level(Level.INFO, "a member that lost data comes back"),
-                "a member that lost data comes back group={0}"
+                "a member that lost data comes back group={0,number,#}"
                         + " member={1} step={2}",
                 parts.config().group(), Long.toHexString(peer), type);
         isChangePending = true;

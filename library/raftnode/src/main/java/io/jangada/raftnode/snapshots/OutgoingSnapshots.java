@@ -141,7 +141,7 @@ final class OutgoingSnapshots {
             Consumer<Boolean> delivered) {
         try {
             Source source = new Source(snapshot, message.to());
-            LOGGER.log(level, "sending snapshot group={0} to={1} index={2} bytes={3}",
+            LOGGER.log(level, "sending snapshot group={0,number,#} to={1} index={2} bytes={3}",
                     group, Long.toHexString(message.to()), snapshot.at().index(), snapshot.bytes());
             host.network().sendSnapshot(group, message, source, delivered);
         } catch (IOException e) {
