@@ -22,13 +22,13 @@ final class Settings {
     @Option(names = "--idle", defaultValue = "8", description = "Seconds measured without load (default: ${DEFAULT-VALUE}).")
     int idleSeconds;
 
-    @Option(names = "--settle", defaultValue = "12", description = "Seconds of load on each cluster before its first window (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--settle", defaultValue = "30", description = "Seconds of load on each cluster before its first window (default: ${DEFAULT-VALUE}).")
     int settleSeconds;
 
     @Option(names = "--rounds", defaultValue = "7", description = "Windows of load, of one second each, for each cluster (default: ${DEFAULT-VALUE}).")
     int roundCount;
 
-    @Option(names = "--patience", defaultValue = "60", description = "A system gives up if a step takes more seconds (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--patience", defaultValue = "120", description = "A system gives up if a step takes more seconds (default: ${DEFAULT-VALUE}).")
     int patienceSeconds;
 
     @Option(names = "--threads-max", defaultValue = "4000", description = "A system gives up if a host has more threads (default: ${DEFAULT-VALUE}).")
