@@ -133,7 +133,8 @@ public final class AccessGuard implements ServerInterceptor {
     }
 
     Optional<EtcdError> refusal(AuthState state, Caller caller, Need need) {
-        return Decision.refusal(state, caller, need, this::leaseKeys);
+        // The keys are read only on demand: the role root needs none, and a lease may have very many.
+        return Decision.refusal(state, caller, need, id -> () -> leaseKeys(id).iterator());
     }
 
     private List<ByteString> leaseKeys(long id) {
