@@ -36,6 +36,7 @@ public final class ApplyBatch {
     private long revision;
     private long compactRevision;
     private @Nullable WriteTxn open;
+    private boolean hasImported;
     private boolean ended;
 
     ApplyBatch(MvccStore store, Reads base) {
@@ -95,6 +96,52 @@ public final class ApplyBatch {
     }
 
     /**
+     * Appends a change from the history of another store, and raises the revision to that of the change. Unlike a
+     * {@link HistoryImport}, this keeps the store's content, and may go on over many batches.
+     *
+     * <p>The caller must pass each position once, in ascending order. Reads and watches of a revision are right only if the store has
+     * all its changes, so compact the revisions that you skip. The listener learns of such a batch as of a restore.
+     *
+     * @param position the revision as in {@link HistoryVisitor}; not before the current revision
+     * @param keyValue as in {@link HistoryVisitor}; if it is empty, only the revision rises. The key is attached to its lease if that exists
+     * @throws MalformedHistoryException if this cannot be the next change; then nothing has changed
+     */
+    public void importChange(ByteString position, ByteString keyValue)
+            throws MalformedHistoryException {
+        checkIdle();
+        ChangeId id = HistoryImport.id(position, ChangeId.NONE);
+        KeyValue changed = HistoryImport.keyValue(id, keyValue);
+        if (id.main() < revision || (id.main() == revision && !isLatest(id, changed.key()))) {
+            throw new MalformedHistoryException(id + " comes after revision " + revision);
+        }
+        if (!keyValue.isEmpty()) {
+            begin().commitImported(id, changed);
+        }
+        revision = id.main();
+        hasImported = true;
+        store.replacedBytes().clear(); // Its spans must have all changes of their revisions.
+    }
+
+    private boolean isLatest(ChangeId id, ByteString key) {
+        return key.isEmpty()
+                || reads().current(key).map(last -> last.link().id().isBefore(id)).orElse(true);
+    }
+
+    /**
+     * Stores a lease of another store. If a lease has its ID, that one gets the new time to live and keeps its keys.
+     *
+     * @throws IllegalArgumentException if the ID is 0
+     */
+    public void importLease(Lease lease) {
+        checkIdle();
+        if (lease.id() == 0) {
+            throw new IllegalArgumentException("lease id 0");
+        }
+        leases += reads().lease(lease.id()).isPresent() ? 0 : 1;
+        pending.put(Table.LEASE, Rows.number(lease.id()), lease.encode());
+    }
+
+    /**
      * Stores {@code value} as the metadata {@code name}. The store's owner keeps data such as the
      * applied index, members and users there.
      */
@@ -144,7 +191,7 @@ public final class ApplyBatch {
         checkIdle();
         ended = true;
         store.commit(pending, changes, new Usage(historyBytes, leases),
-                new Reads(reader, revision, compactRevision, counts()));
+                new Reads(reader, revision, compactRevision, counts()), hasImported);
         return revision;
     }
 

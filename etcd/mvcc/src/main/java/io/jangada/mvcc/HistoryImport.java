@@ -60,7 +60,7 @@ public final class HistoryImport implements AutoCloseable {
     public void change(ByteString revision, ByteString keyValue)
             throws MalformedHistoryException {
         checkLive();
-        ChangeId id = id(revision);
+        ChangeId id = id(revision, last);
         KeyValue changed = keyValue(id, keyValue);
         last = id;
         ByteString key = changed.key();
@@ -83,7 +83,8 @@ public final class HistoryImport implements AutoCloseable {
         flushIfFull();
     }
 
-    private ChangeId id(ByteString revision) throws MalformedHistoryException {
+    /** Decodes a position, which must come after {@code last}. */
+    static ChangeId id(ByteString revision, ChangeId last) throws MalformedHistoryException {
         boolean isPut = revision.size() == REVISION_BYTES;
         boolean isTombstone = revision.size() == REVISION_BYTES + 1
                 && revision.byteAt(REVISION_BYTES) == 't';
@@ -102,7 +103,7 @@ public final class HistoryImport implements AutoCloseable {
         return id;
     }
 
-    private static KeyValue keyValue(ChangeId id, ByteString encoded)
+    static KeyValue keyValue(ChangeId id, ByteString encoded)
             throws MalformedHistoryException {
         KeyValue found;
         try {

@@ -228,22 +228,27 @@ public final class MvccStore implements AutoCloseable {
         }
     }
 
-    void commit(Batch pending, List<RevisionEvents> changes, Usage growth, Reads after) {
+    void commit(Batch pending, List<RevisionEvents> changes, Usage growth, Reads after,
+            boolean isImport) {
         try {
-            if (!changes.isEmpty() || growth.leases() != 0) {
+            if (isImport || !changes.isEmpty() || growth.leases() != 0) {
                 live.add(growth, pending, after.revision(), compactor.finishedRevision());
             }
-            write(pending, changes, after);
+            write(pending, changes, after, isImport);
         } finally {
             endBatch();
         }
     }
 
-    private void write(Batch pending, List<RevisionEvents> changes, Reads after) {
+    private void write(Batch pending, List<RevisionEvents> changes, Reads after, boolean isImport) {
         if (pending.isEmpty()) {
             return;
         }
-        storedCounts.maybeRenew(pending, published.reads(), after);
+        if (isImport) {
+            pending.delete(Table.META, Rows.KEY_COUNTS); // History with gaps could not bring them up to date.
+        } else {
+            storedCounts.maybeRenew(pending, published.reads(), after);
+        }
         backend.write(pending);
         cache.written(pending);
         publish(after, after.counts());
@@ -251,7 +256,9 @@ public final class MvccStore implements AutoCloseable {
             survey.follow(changes);
         }
         surveyIfWanted();
-        if (listener != null) {
+        if (listener != null && isImport) {
+            listener.restored(after.revision());
+        } else if (listener != null) {
             listener.committed(List.copyOf(changes), after.revision());
         }
     }

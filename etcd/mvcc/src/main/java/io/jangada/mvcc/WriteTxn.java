@@ -315,6 +315,27 @@ public final class WriteTxn {
         batch.rolledBack();
     }
 
+    /** Adds a change of another store to the batch, and ends this transaction: see {@link ApplyBatch#importChange}. */
+    void commitImported(ChangeId id, KeyValue changed) {
+        ByteString key = changed.key();
+        Optional<Version> latest = reads().current(key);
+        Optional<KeyValue> before = latest.filter(Version::isPut).map(Version::keyValue);
+        record(latest.map(version -> version.link().next(id, compactRevision))
+                .orElseGet(() -> Link.first(id)),
+                new Event(id.type(), changed, ChangeId.NONE), changes);
+        boolean hasLease = changed.lease() != 0 && lease(changed.lease()).isPresent();
+        attach(key, before.map(KeyValue::lease).orElse(0L), 0, changes);
+        attach(key, 0, hasLease ? changed.lease() : 0, changes);
+        end();
+        batch.grow(historyBytes, 0);
+        // Only the counts of keys see this event. They take version 1 for a new key, but the import may have skipped that version.
+        Event counted = new Event(id.type(),
+                new KeyValue(key, id.main(), id.main(), 1, ByteString.EMPTY, 0), ChangeId.NONE);
+        batch.committed(changes, id.isPut() == before.isPresent() ? List.of() : List.of(counted),
+                eventBytes,
+                ReplacedBytes.UNKNOWN, id.main());
+    }
+
     private void delete(Present present, Batch into) {
         Link latest = present.link();
         KeyValue before = present.keyValue();
