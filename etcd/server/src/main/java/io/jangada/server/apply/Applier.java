@@ -19,6 +19,8 @@ import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.RequestHeader;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.api.internal.StandbyRecord;
+import io.jangada.api.internal.StandbyState;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.ApplyBatch;
@@ -45,6 +47,7 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.apply.internal.GraceRecord;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthOutcome;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
@@ -92,6 +95,8 @@ public final class Applier implements StateMachine<ApplyResult> {
     private boolean isFull;
     /** Whether a CORRUPT alarm is raised. A copy of what the store has. */
     private boolean isCorrupt;
+    /** A copy of what the store has. */
+    private StandbyRecord standby = StandbyRecord.getDefaultInstance();
     /**
      * Whether the current entry must be the last of its batch. A check of the members' data needs this: it hashes the state right after its
      * entry.
@@ -183,6 +188,8 @@ public final class Applier implements StateMachine<ApplyResult> {
             auth.recover(view);
             observer.alarms(cacheAlarms(Members.alarms(view)));
         }
+        standby = StoredStandby.of(store);
+        observer.standbyChanged();
     }
 
     private ApplyRules rules(String what, int version, List<Member> members) {
@@ -258,6 +265,12 @@ public final class Applier implements StateMachine<ApplyResult> {
             rules.refusal(auth, batch, request, entry).ifPresent(refusal -> {
                 throw new RequestRejected(refusal);
             });
+            if (request.hasStandby()) {
+                return changeStandby(batch, entry, request, effects);
+            }
+            if (standby.getSource() != 0 && StandbyApplier.isWrite(request)) {
+                return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
+            }
             MessageLite response = auth.apply(batch, request, entry.index(), effects)
                     .map(Applier::response)
                     .orElseGet(() -> dispatch(batch, entry,
@@ -291,6 +304,20 @@ public final class Applier implements StateMachine<ApplyResult> {
         InternalRaftRequest request = InternalRaftRequest.parser().parseFrom(in);
         in.checkLastTagWas(0);
         return request;
+    }
+
+    private ApplyResult changeStandby(ApplyBatch batch, EntryId entry, InternalRaftRequest request,
+            List<Runnable> effects) {
+        if (!rules.hasStandby()) {
+            return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
+        }
+        StandbyState state = new StandbyApplier(batch, standby, allowance,
+                call -> effects.add(() -> call.accept(observer)))
+                .apply(request.getStandby(),
+                        () -> auth.apply(batch, request, entry.index(), effects));
+        endsBatch = !state.getRecord().equals(standby); // Reads must end before the first rows of a fill are visible.
+        standby = state.getRecord();
+        return new ApplyResult.Done(state, batch.revision());
     }
 
     private static MessageLite response(AuthOutcome outcome) {

@@ -41,6 +41,9 @@ public interface ApplyObserver {
     /** The raised alarms. Called after each entry that may have changed them, and at the start. */
     default void alarms(List<AlarmMember> raised) {}
 
+    /** The cluster may have become a standby, or have stopped being one. Also called at the start. */
+    default void standbyChanged() {}
+
     /** A snapshot has replaced the whole state. */
     default void restored() {}
 }

@@ -8,6 +8,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.apply.internal.GraceRecord;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
@@ -89,6 +90,11 @@ record ApplyRules(int version, long smallestBytes) {
     /** Whether an entry can store the remaining times of leases. */
     boolean hasLeaseCheckpoints() {
         return version >= AppliedRecord.LEASE_CHECKPOINTS_VERSION;
+    }
+
+    /** Whether the cluster can be a standby. */
+    boolean hasStandby() {
+        return version >= StoredStandby.FIRST_VERSION;
     }
 
     /** Whether an entry can set the grace of the quota. */

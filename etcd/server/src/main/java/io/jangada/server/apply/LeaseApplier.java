@@ -20,7 +20,7 @@ import io.jangada.server.error.EtcdError;
  */
 record LeaseApplier(WriteTxn txn, ApplyRules rules, EntryId entry) {
 
-    private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+    static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     /** A lease from etcd's log gets no grant index: another member may have it from etcd's database, without one. */
     LeaseGrantResponse grant(LeaseGrantRequest request, boolean isFromEtcd) {

@@ -27,6 +27,7 @@ import io.jangada.api.etcd.AuthUserGrantRoleResponse;
 import io.jangada.api.etcd.AuthUserRevokeRoleRequest;
 import io.jangada.api.etcd.AuthUserRevokeRoleResponse;
 import io.jangada.api.etcd.AuthenticateResponse;
+import io.jangada.api.etcd.EmptyResponse;
 import io.jangada.api.etcd.InternalAuthenticateRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.RequestHeader;
@@ -60,6 +61,10 @@ final class AuthCommands {
         if (request.hasAuthDisable()) {
             return Optional.of(done(state.enabled() ? state.disable() : state,
                     AuthDisableResponse.getDefaultInstance()));
+        }
+        if (request.getStandby().hasUsers()) {
+            return Optional.of(done(AuthState.of(request.getStandby().getUsers()),
+                    EmptyResponse.getDefaultInstance()));
         }
         return ofUsers(state, request).or(() -> ofRoles(state, request));
     }

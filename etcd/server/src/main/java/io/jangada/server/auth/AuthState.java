@@ -4,6 +4,7 @@ package io.jangada.server.auth;
 import io.jangada.api.auth.Permission;
 import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
+import io.jangada.api.internal.Users;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,15 @@ public final class AuthState {
         this.revision = revision;
         this.users = Collections.unmodifiableSortedMap(users);
         this.roles = Collections.unmodifiableSortedMap(roles);
+    }
+
+    /** A copy of another cluster's state. */
+    static AuthState of(Users all) {
+        SortedMap<String, User> users = new TreeMap<>();
+        all.getUsersList().forEach(user -> users.put(user.getName().toStringUtf8(), user));
+        SortedMap<String, Role> roles = new TreeMap<>();
+        all.getRolesList().forEach(role -> roles.put(role.getName().toStringUtf8(), role));
+        return new AuthState(all.getEnabled(), all.getRevision(), users, roles);
     }
 
     /** Whether calls need a user. */

@@ -187,7 +187,7 @@ public final class AuthStore {
             endSessions(request.getAuthUserDelete().getName(), effects);
         } else if (request.hasAuthUserChangePassword()) {
             endSessions(request.getAuthUserChangePassword().getName(), effects);
-        } else if (request.hasAuthDisable()) {
+        } else if (request.hasAuthDisable() || request.hasStandby()) {
             effects.add(() -> observers.forEach(AuthObserver::allSessionsEnded));
         }
     }

@@ -24,7 +24,8 @@ final class EntryRules {
                 "auth_status", "auth_user_add", "auth_user_delete", "auth_user_get",
                 "auth_user_change_password", "auth_user_grant_role", "auth_user_revoke_role",
                 "auth_user_list", "auth_role_list", "auth_role_add", "auth_role_delete",
-                "auth_role_get", "auth_role_grant_permission", "auth_role_revoke_permission")) {
+                "auth_role_get", "auth_role_grant_permission", "auth_role_revoke_permission",
+                "standby")) {
             rules.put(field(client).getNumber(), RequestNeeds::of);
         }
         // The member that proposed it has checked the password, and the revision in the header is checked separately.

@@ -67,6 +67,8 @@ final class Rules {
         add(rules, "v3electionpb.Election/", Holds.WHILE_ANSWERED, RequestNeeds::of, "Leader",
                 "Observe");
         add(rules, "grpc.health.v1.Health/", Holds.ONCE, Rules::nothing, "Check", "List", "Watch");
+        add(rules, "jangada.Standby/", Holds.WHILE_ANSWERED, Rules::root, "Get");
+        add(rules, "jangada.Standby/", Holds.ONCE, Rules::root, "Change");
         add(rules, "jangada.Traces/", Holds.ONCE, Rules::anyUser, "List");
         add(rules, "jangada.Health/", Holds.ONCE, Rules::anyUser, "Findings");
         add(rules, "jangada.Health/", Holds.ONCE, Rules::nothing, "Levels");

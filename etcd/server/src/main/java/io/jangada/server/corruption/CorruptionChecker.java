@@ -10,6 +10,7 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.mvcc.KvHash;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.HashChecks;
+import io.jangada.server.apply.internal.Fences;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.error.EtcdError;
@@ -225,6 +226,7 @@ public final class CorruptionChecker {
     public void alarms(List<AlarmMember> raised) {
         Set<Long> now = new TreeSet<>();
         raised.stream().filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+                .filter(alarm -> alarm.getMemberID() == memberId || !Fences.isFence(alarm))
                 .forEach(alarm -> now.add(alarm.getMemberID()));
         for (long member : now) {
             if (!previous.contains(member)) {

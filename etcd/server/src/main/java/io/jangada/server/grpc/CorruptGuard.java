@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.health.HealthGrpc;
+import io.jangada.server.calls.internal.EndableCall;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.health.ReportService;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.server.calls.internal.EndableCall;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.List;

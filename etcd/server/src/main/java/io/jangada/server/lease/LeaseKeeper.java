@@ -14,6 +14,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.AppliedRecord;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.internal.admission.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
@@ -52,6 +53,8 @@ public final class LeaseKeeper {
     private long term;
     /** The time at which the next check is due. */
     private long dueNanos;
+    /** Whether the cluster was a standby at the last check. */
+    private boolean isStandby;
 
     /**
      * A keeper on {@code loop}, without leases. It stores no checkpoints.
@@ -94,13 +97,16 @@ public final class LeaseKeeper {
             return;
         }
         postponeAfterStall();
+        followStandby(of);
         followRole();
         long applied = status.applied();
         // This task runs after the queued grants and revocations up to that index.
         loop.execute(() -> {
             maybeLoadCheckpoints(of, applied);
-            revokeExpired(of, applied);
-            storeCheckpoints(of, applied);
+            if (!isStandby) {
+                revokeExpired(of, applied);
+                storeCheckpoints(of, applied);
+            }
         });
         dueNanos = time.nanos() + CHECK_NANOS;
         loop.schedule(() -> check(of), CHECK_NANOS);
@@ -139,6 +145,16 @@ public final class LeaseKeeper {
         long lateNanos = time.nanos() - dueNanos;
         if (lateNanos > CHECK_NANOS) {
             clock.postpone(lateNanos);
+        }
+    }
+
+    /* Clients renew their leases at the source. So the time stands still in a standby, and begins again in full when it opens. */
+    private void followStandby(LocalMember of) {
+        if (isStandby != StoredStandby.isStandby(of.store())) {
+            isStandby = !isStandby;
+            demote();
+        } else if (isStandby) {
+            clock.postpone(CHECK_NANOS);
         }
     }
 
@@ -191,6 +207,11 @@ public final class LeaseKeeper {
             long fromNanos = time.nanos() + electionNanos(of);
             stored.forEach((id, seconds) -> clock.shorten(id, seconds, fromNanos));
             checkpoints = new Checkpoints(of, loop, term, schedule, stored.keySet());
+            if (isStandby) { // They are from before a switch, and would shorten the leases after the next one.
+                for (long id : stored.keySet()) {
+                    checkpoints.remove(id, () -> {}, () -> {});
+                }
+            }
         }
     }
 

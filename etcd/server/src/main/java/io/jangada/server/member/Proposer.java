@@ -23,6 +23,8 @@ final class Proposer {
     private static final long APPLY_GAP_MAX = 5_000;
     /** The same limit for requests with priority (etcd: the gate PriorityRequest). */
     private static final long PRIORITY_APPLY_GAP_MAX = 10_000;
+    /** A standby gets the largest request of its source in a wrapping. The group's entries have this much room. */
+    private static final int STANDBY_EXTRA_BYTES = 32 << 10;
 
     private final RaftNode<ApplyResult> node;
     private final Clock clock;
@@ -59,7 +61,7 @@ final class Proposer {
         byte[] encoded = caller.equals(Caller.ANONYMOUS)
                 ? request.toByteArray()
                 : request.toBuilder().setHeader(caller.header()).build().toByteArray();
-        if (encoded.length > requestBytesMax) {
+        if (encoded.length - (request.hasStandby() ? STANDBY_EXTRA_BYTES : 0) > requestBytesMax) {
             answer.failed(EtcdError.REQUEST_TOO_LARGE);
             return;
         }

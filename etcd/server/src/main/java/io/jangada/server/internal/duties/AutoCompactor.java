@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.AutoCompaction;
 import io.jangada.server.error.EtcdError;
@@ -20,7 +21,8 @@ import org.slf4j.Logger;
 
 /**
  * Compacts the history automatically, as etcd's compactor does. Every member records the past revisions, so that a new leader knows them.
- * Only the leader proposes compactions.
+ * A standby takes the compactions of its source.
+ * Otherwise only the leader proposes compactions.
  *
  * <p>In periodic mode, it records the revision ten times in each period (or each hour, if the period is longer). The first compaction
  * follows after a whole period, the next ones after a period or an hour, whichever is shorter. Each compacts up to the revision that was
@@ -58,7 +60,8 @@ public final class AutoCompactor {
 
     /** A compactor for {@code member} that does not run yet. */
     public static AutoCompactor of(LocalMember member, EventLoop loop) {
-        return new AutoCompactor(loop, member.store()::revision, () -> member.status().isLeader(),
+        return new AutoCompactor(loop, member.store()::revision,
+                () -> member.status().isLeader() && !StoredStandby.isStandby(member.store()),
                 (revision, done) -> propose(member, revision, done));
     }
 

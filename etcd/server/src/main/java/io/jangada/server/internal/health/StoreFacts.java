@@ -3,6 +3,7 @@ package io.jangada.server.internal.health;
 
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
+import io.jangada.server.apply.internal.Fences;
 import io.jangada.server.internal.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,11 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
     }
 
     private Finding alarm(AlarmMember alarm) {
+        if (Fences.isFence(alarm) && !names.containsKey(alarm.getMemberID())) {
+            return Finding.problem(Check.ALARMS,
+                    "jangada migrate switch has stopped the writes of this cluster",
+                    "Run the switch again, with --abort if this cluster should go on. Do not disarm the alarm.");
+        }
         String fact = alarm.getAlarm() + " on " + name(alarm.getMemberID());
         if (alarm.getAlarm() == AlarmType.NOSPACE) {
             return Finding.problem(Check.ALARMS, fact + ": the cluster refuses writes",

@@ -7,9 +7,11 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.corruption.CorruptionChecker;
 import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.StoreMetrics;
 import java.util.List;
@@ -25,11 +27,13 @@ import org.slf4j.Logger;
  * @param pace of compaction
  * @param leases measures the time of leases
  * @param corruption compares the members' data
+ * @param standby refuses some calls while the cluster is a standby
  * @param metrics counts compactions, leases and commits
  * @param clock measures compactions
  */
 record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, CompactionPace pace,
-        LeaseKeeper leases, CorruptionChecker corruption, StoreMetrics metrics,
+        LeaseKeeper leases, CorruptionChecker corruption, StandbyGuard standby,
+        StoreMetrics metrics,
         Clock clock) implements ApplyObserver {
 
     private static final Logger LOGGER = Loggers.SERVER;
@@ -88,6 +92,11 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     @Override
     public void alarms(List<AlarmMember> raised) {
         corruption.alarms(raised);
+    }
+
+    @Override
+    public void standbyChanged() {
+        standby.set(StoredStandby.of(store));
     }
 
     @Override

@@ -42,6 +42,8 @@ import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.standby.StandbyGuard;
+import io.jangada.server.internal.standby.StandbyService;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
@@ -72,6 +74,7 @@ final class ClientServices implements AutoCloseable {
      * @param tokens authenticate the callers
      * @param leader answers questions that only the leader can answer
      * @param corrupt stops a member with a CORRUPT alarm from serving
+     * @param standby refuses some calls while the cluster is a standby
      * @param answers the long answers on their way to the client ports
      * @param budget limits the memory for answers
      * @param corruption has the hashes of compacted history
@@ -83,7 +86,7 @@ final class ClientServices implements AutoCloseable {
      * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
-            CorruptGuard corrupt, LongAnswers answers, ResponseBudget budget,
+            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers, ResponseBudget budget,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
@@ -118,13 +121,14 @@ final class ClientServices implements AutoCloseable {
                 new ClusterService(member, InstantSource.system(), parts.leader()),
                 new MaintenanceService(member, snapshots,
                         parts.corruption()::hashBeforeCompaction),
-                new HealthService(member), new TraceService(parts.traces(), access),
+                new HealthService(member), new StandbyService(member, auth),
+                new TraceService(parts.traces(), access),
                 parts.reports(),
                 ProtoReflectionServiceV1.newInstance());
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
         guards = List.of(new RateGuard(config.limits(), clock::nanos),
                 new ReaderGuard(parts.lazy()::read), access,
-                parts.budget(), parts.corrupt(),
+                parts.budget(), parts.corrupt(), parts.standby(),
                 new LearnerGuard(member::isLearner),
                 new ApiVersionGuard(), new ResumingClients(),
                 new LeaderGuard(threads.requestLoop(), () -> member.status().leader() != 0,

@@ -43,7 +43,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         });
         console.show(traces);
         return new ClientServices.Parts(member, shared.auth(), tokens,
-                new LeaderCalls(member, desk, host::ask), shared.corruptGuard(), ports.answers(),
+                new LeaderCalls(member, desk, host::ask), shared.corruptGuard(),
+                shared.standbyGuard(), ports.answers(),
                 ports.budget(), group.corruption(), host::ask, traces, timelines, sampler, reports,
                 lazy);
     }

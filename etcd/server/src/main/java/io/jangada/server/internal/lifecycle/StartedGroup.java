@@ -37,7 +37,8 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         CorruptionChecker corruption = new CorruptionChecker(config.corruption(),
                 data.identity().memberId(), data::isUnproven, data.repair()::named);
         AppliedEffects effects = new AppliedEffects(store, threads.loops()::applyLoop,
-                config.compactionPace(), leases, corruption, shared.metrics().store(),
+                config.compactionPace(), leases, corruption, shared.standbyGuard(),
+                shared.metrics().store(),
                 threads.clock());
         LocalMember member = startMember(shared, data, effects);
         StartedGroup group = new StartedGroup(data, member, hub, leases, corruption,

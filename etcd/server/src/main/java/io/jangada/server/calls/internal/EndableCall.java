@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.grpc;
+package io.jangada.server.calls.internal;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * A stream that both its service and a guard can end. gRPC's calls do not allow two threads, so a lock protects each step. Messages that
  * the service sends after the end are dropped. Thread-safe.
  */
-final class EndableCall<A, B> extends SimpleForwardingServerCall<A, B> {
+public final class EndableCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Set<EndableCall<?, ?>> open;
     private boolean closed;
     private ServerCall.@Nullable Listener<A> service;
 
     /** Wraps {@code call}, and stays in the concurrent set {@code open} until the call ends. */
-    EndableCall(ServerCall<A, B> call, Set<EndableCall<?, ?>> open) {
+    public EndableCall(ServerCall<A, B> call, Set<EndableCall<?, ?>> open) {
         super(call);
         this.open = open;
         open.add(this);
     }
 
     /** The listener for the call's events: it updates {@code open}, and passes the events to the service's listener {@code of}. */
-    synchronized ServerCall.Listener<A> listener(ServerCall.Listener<A> of) {
+    public synchronized ServerCall.Listener<A> listener(ServerCall.Listener<A> of) {
         service = of;
         return new SimpleForwardingServerCallListener<>(of) {
             @Override
@@ -44,7 +44,7 @@ final class EndableCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     /** Ends the stream with {@code status}, unless it has already ended. The service sees a cancelled call. */
-    void end(Status status) {
+    public void end(Status status) {
         ServerCall.Listener<A> ended;
         synchronized (this) {
             ended = service;

@@ -1,0 +1,33 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.apply.internal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.jangada.api.internal.StandbyRecord;
+import io.jangada.mvcc.CorruptStoreException;
+import io.jangada.mvcc.MvccStore;
+
+/** The place of the {@link StandbyRecord} in the store. A cluster that has never taken part in a move has none. Stateless. */
+public final class StoredStandby {
+    /** The name of the record among the store's metadata. */
+    public static final ByteString NAME = ByteString.copyFromUtf8("standby");
+
+    /** The version of the state from which a cluster can be a standby. */
+    public static final int FIRST_VERSION = 3;
+
+    private StoredStandby() {}
+
+    /** The current record of {@code store}. */
+    public static StandbyRecord of(MvccStore store) {
+        try {
+            return StandbyRecord.parseFrom(store.meta(NAME).orElse(ByteString.EMPTY));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new CorruptStoreException("stored record of a standby", malformed);
+        }
+    }
+
+    /** Whether the cluster of {@code store} follows another one. */
+    public static boolean isStandby(MvccStore store) {
+        return of(store).getSource() != 0;
+    }
+}
