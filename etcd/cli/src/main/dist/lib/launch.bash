@@ -36,9 +36,11 @@ fi
 command=${1:-}
 if [[ $command == -* && " $* " == *" bench "* ]]; then # Flags may stand before it.
   command=bench
+elif [[ $command == -* && " $* " == *" migrate "* ]]; then
+  command=migrate
 fi
 case "$command" in
-  server | snapshot | etcdutl | train | bench)
+  server | snapshot | etcdutl | train | bench | migrate)
     recorded=server
     options+=("${server_options[@]}")
     size_for_server

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.command.MigrateCommand;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.StandardError;
@@ -50,7 +51,9 @@ final class Failures {
     /** Reports invalid arguments; returns the exit code. */
     static int report(ParameterException failure) {
         CommandSpec command = failure.getCommandLine().getCommandSpec();
-        if (!command.subcommands().isEmpty() && !(failure instanceof UnmatchedArgumentException)) {
+        boolean isGroup = !command.subcommands().isEmpty()
+                && !(command.userObject() instanceof MigrateCommand);
+        if (isGroup && !(failure instanceof UnmatchedArgumentException)) {
             failure.getCommandLine().usage(System.out); // Like etcdctl, explains a group without a command.
             return 0;
         }

@@ -9,6 +9,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.URI;
@@ -94,10 +97,18 @@ public final class ClientTls {
             return scheme.startsWith("unix") || address.getHost() == null || address.getPort() < 0
                     ? Optional.empty()
                     : Optional
-                            .of(new HttpSource(address, isEncrypted(scheme) ? sslContext() : null));
+                            .of(new HttpSource(address,
+                                    isEncrypted(scheme) ? withoutHttp2() : null));
         } catch (URISyntaxException malformed) {
             return Optional.empty();
         }
+    }
+
+    /* etcd expects HTTP/2 if the handshake has offered it. */
+    private SslContext withoutHttp2() {
+        return new JdkSslContext(((JdkSslContext) sslContext()).context(), true, null,
+                IdentityCipherSuiteFilter.INSTANCE, null,
+                ClientAuth.NONE, null, false);
     }
 
     /* gRPC's URI for a Unix socket. */

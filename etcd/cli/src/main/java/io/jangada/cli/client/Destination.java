@@ -2,9 +2,10 @@
 package io.jangada.cli.client;
 
 import io.jangada.cli.print.CommandFailure;
+import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The connection to a mirror's destination cluster. */
+/** The connection to the destination of a mirror or a move. */
 public final class Destination {
     @Option(names = "--dest-cacert", paramLabel = "FILE", description = "The authorities of the destination's certificates, PEM.")
     private String authority = "";
@@ -30,12 +31,21 @@ public final class Destination {
      * @throws CommandFailure if a TLS file is invalid
      */
     public EtcdClient connect(EtcdClient source, String endpoint) {
+        return connect(source, List.of(endpoint), Credentials.of(user, password));
+    }
+
+    private EtcdClient connect(EtcdClient source, List<String> endpoints, Credentials credentials) {
         try {
-            return source.of(endpoint,
-                    new ClientTls(authority, certificate, key, plainByDefault),
-                    Credentials.of(user, password));
+            return source.of(endpoints, new ClientTls(authority, certificate, key, plainByDefault),
+                    credentials);
         } catch (IllegalArgumentException refused) {
             throw CommandFailure.badArguments(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** A client of a cluster that has the users of {@code source}. Without {@code --dest-user}, it logs in as at the source. */
+    public EtcdClient connectToCopy(EtcdClient source, List<String> endpoints) {
+        return connect(source, endpoints,
+                user.isEmpty() ? source.credentials() : Credentials.of(user, password));
     }
 }

@@ -85,12 +85,38 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** A client of another cluster, with the same limits. */
-    EtcdClient of(String endpoint, ClientTls tls, Credentials other) {
-        return new EtcdClient(List.of(endpoint),
+    EtcdClient of(List<String> endpoints, ClientTls tls, Credentials other) {
+        return new EtcdClient(endpoints,
                 new Connecting(tls, connecting.requestTimeoutMillis(),
                         connecting.dialTimeoutMillis(), connecting.keepaliveMillis(),
                         connecting.keepaliveTimeoutMillis(), connecting.sizes()),
                 other);
+    }
+
+    Credentials credentials() {
+        return credentials;
+    }
+
+    /** The maximum time for a request. */
+    public long requestTimeoutMillis() {
+        return connecting.requestTimeoutMillis();
+    }
+
+    /**
+     * The connection to {@code endpoint}, with a new token; empty if the member does not answer.
+     *
+     * @throws StatusRuntimeException if the log-in gets no answer
+     * @throws CommandFailure if the log-in is refused
+     */
+    public synchronized Optional<Channel> logIn(String endpoint) {
+        tokens.remove(endpoint);
+        return answers(endpoint) ? Optional.of(channel(endpoint)) : Optional.empty();
+    }
+
+    /** The metrics of the member at {@code endpoint}, in the text format of Prometheus; empty if it does not send them. */
+    public Optional<String> metrics(String endpoint) {
+        return connecting.tls().http(endpoint).flatMap(
+                source -> source.get("/metrics", loops, connecting.requestTimeoutMillis()));
     }
 
     /** The endpoints, in the given order. */

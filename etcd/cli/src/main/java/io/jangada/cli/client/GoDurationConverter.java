@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations in the syntax of Go's flags: {@code 5s}, {@code 1m30s}. */
-final class GoDurationConverter implements ITypeConverter<Duration> {
+public final class GoDurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         try {

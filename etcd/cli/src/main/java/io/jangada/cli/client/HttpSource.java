@@ -16,12 +16,14 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * packaged runtime has no {@code java.net.http}. Immutable.
  *
  * @param address has the host and the port
- * @param tls null for a port without TLS. It offers HTTP/2, but a member goes by the bytes that follow
+ * @param tls null for a port without TLS
  */
 record HttpSource(URI address, @Nullable SslContext tls) {
 
@@ -43,8 +45,8 @@ record HttpSource(URI address, @Nullable SslContext tls) {
             @Override
             protected void initChannel(Channel channel) {
                 if (tls != null) {
-                    channel.pipeline()
-                            .addLast(tls.newHandler(channel.alloc(), host, address.getPort()));
+                    channel.pipeline().addLast(
+                            checkingName(tls.newHandler(channel.alloc(), host, address.getPort())));
                 }
                 channel.pipeline().addLast(new HttpClientCodec(),
                         new HttpObjectAggregator(BODY_BYTES_MAX),
@@ -59,6 +61,13 @@ record HttpSource(URI address, @Nullable SslContext tls) {
         } finally {
             var unusedClose = connection.close();
         }
+    }
+
+    private static SslHandler checkingName(SslHandler handler) {
+        SSLParameters parameters = handler.engine().getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        handler.engine().setSSLParameters(parameters);
+        return handler;
     }
 
     /** Sends the request, and passes on the body of its answer. */

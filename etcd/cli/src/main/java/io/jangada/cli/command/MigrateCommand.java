@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
+import io.jangada.cli.internal.migrate.MigrateCheckCommand;
+import io.jangada.cli.internal.migrate.MigrateFollowCommand;
+import io.jangada.cli.internal.migrate.MigrateSwitchCommand;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import io.jangada.server.config.Versions;
@@ -8,34 +11,44 @@ import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Checks the arguments of etcdutl's {@code migrate}, which converts data between the formats of etcd's versions. Jangada has a format of
- * its own, so there is nothing to convert.
+ * its own, so there is nothing to convert. The commands below this one move a running cluster.
  */
-@Command(name = "migrate", description = "Check that a data directory suits a version of etcd. To move to another version, use a snapshot.", mixinStandardHelpOptions = true)
+@Command(name = "migrate", description = "Move a running cluster to another one. Without a command: check that a data directory suits a version of etcd.", subcommands = {
+    MigrateCheckCommand.class, MigrateFollowCommand.class,
+    MigrateSwitchCommand.class}, mixinStandardHelpOptions = true)
 public final class MigrateCommand implements Callable<Integer> {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+");
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "The data directory of a stopped member.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", description = "The data directory of a stopped member.")
     private String dataDir = "";
 
-    @Option(names = "--target-version", paramLabel = "X.Y", required = true, description = "The version of etcd.")
+    @Option(names = "--target-version", paramLabel = "X.Y", description = "The version of etcd.")
     private String target = "";
 
     @Option(names = "--force", hidden = true, description = "Has no effect.")
     private boolean unusedForce;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private FileOptions unusedFiles = new FileOptions();
 
     @Override
     public Integer call() {
+        requireFlags();
         if (!VERSION.matcher(target).matches()) {
             throw CommandFailure.badArguments(
                     "wrong target version format, expected \"X.Y\", got " + GoText.quoted(target));
@@ -54,5 +67,17 @@ public final class MigrateCommand implements Callable<Integer> {
         }
         System.err.println("storage version up-to-date\t{\"storage-version\": \"" + target + "\"}");
         return 0;
+    }
+
+    /* picocli would require them for the commands of a move, too. */
+    private void requireFlags() {
+        List<String> missing = Stream.of("--data-dir", "--target-version")
+                .filter(flag -> !spec.commandLine().getParseResult().hasMatchedOption(flag))
+                .map(flag -> "'" + flag + "=" + spec.findOption(flag).paramLabel() + "'").toList();
+        if (!missing.isEmpty()) {
+            throw CommandFailure.error("Missing required option"
+                    + (missing.size() == 1 ? ": " : "s: ") + String.join(", ", missing)
+                    + " (see: " + spec.qualifiedName() + " --help)");
+        }
     }
 }

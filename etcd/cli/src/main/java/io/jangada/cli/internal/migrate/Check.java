@@ -1,0 +1,166 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthUserListRequest;
+import io.jangada.cli.internal.migrate.Changes.Revision;
+import io.jangada.cli.print.CommandFailure;
+import io.jangada.cli.print.GoText;
+import io.jangada.server.apply.internal.Fences;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Says what would stand in the way of a move. It changes no data. */
+final class Check {
+    /** A target must be this much faster than the source, to catch up after a fill or a failure. */
+    private static final double SPEED_FACTOR = 2;
+    private static final double QUOTA_SHARE_MAX = 0.8;
+    private static final int TRIAL_VALUE_BYTES_MAX = 1 << 20;
+
+    private final Move move;
+    private boolean hasProblems;
+
+    Check(Move move) {
+        this.move = move;
+    }
+
+    /** Prints one line for each subject, and returns whether the move can begin. */
+    boolean run(Duration sample) {
+        look("access", () -> {
+            for (Side side : List.of(move.source(), move.target())) {
+                side.connect();
+                AuthGrpc.newBlockingStub(side.channel())
+                        .userList(AuthUserListRequest.getDefaultInstance());
+            }
+            ok("access", "both clusters answer, and grant the rights of the role root");
+        });
+        if (!hasProblems) {
+            look("version", () -> {
+                move.checkPrograms();
+                ok("version", "from " + program(move.source()) + " to " + program(move.target()));
+            });
+        }
+        if (!hasProblems) {
+            look("history", () -> {
+                move.checkHistories(move.newTarget());
+                ok("history", "the target is at revision " + move.target().revision() + " of "
+                        + move.source().revision());
+            });
+            look("size", this::size);
+            look("alarms", this::alarms);
+            look("users", this::users);
+            look("rate", () -> rate(sample));
+        }
+        return !hasProblems;
+    }
+
+    private static String program(Side side) {
+        return side.isJangada() ? "Jangada" : "etcd " + side.status().getVersion();
+    }
+
+    private void size() {
+        long bytes = move.source().status().getDbSizeInUse();
+        long quotaBytes = move.target().status().getDbSizeQuota();
+        if (quotaBytes == 0 && !move.target().isJangada()) { // etcd's status has it from 3.6 on.
+            quotaBytes = move.target().metric("etcd_server_quota_backend_bytes").orElse(0L);
+        }
+        judge("size", quotaBytes <= 0 ? 0 : (double) bytes / quotaBytes, QUOTA_SHARE_MAX,
+                "the source uses " + GoText.size(bytes)
+                        + ", and the target's --quota-backend-bytes is "
+                        + (quotaBytes <= 0 ? "not set" : GoText.size(quotaBytes)));
+        long fileBytes = move.source().status().getDbSize();
+        long freeBytes = move.tempDir().toFile().getUsableSpace();
+        judge("disk", (double) fileBytes / Math.max(1, freeBytes), QUOTA_SHARE_MAX,
+                "a snapshot takes " + GoText.size(fileBytes) + ", and --temp-dir has "
+                        + GoText.size(freeBytes) + " free");
+    }
+
+    private void alarms() {
+        List<String> found = new ArrayList<>();
+        for (Side side : List.of(move.source(), move.target())) {
+            side.alarms().stream()
+                    .filter(alarm -> !Fences.leadsTo(move.source().clusterId(), alarm))
+                    .forEach(alarm -> found.add(
+                            "the " + side.name()
+                                    + (Fences.isFence(alarm)
+                                            ? " is closed by a switch"
+                                            : " has " + alarm.getAlarm() + " on member "
+                                                    + GoText.id(alarm.getMemberID()))));
+        }
+        say(found.isEmpty() ? "ok" : "problem", "alarms",
+                found.isEmpty() ? "none" : String.join("; ", found));
+    }
+
+    private void users() {
+        if (move.isUnguarded()) {
+            say("warning", "users", Move.UNGUARDED);
+        } else if (!move.target().isJangada()) {
+            say("warning", "users",
+                    "while etcd follows, it cannot refuse the writes of users with the role root");
+        } else {
+            ok("users",
+                    move.sourceUsers().stamp().getEnabled()
+                            ? "they move with their passwords, and log in again"
+                            : "not enabled");
+        }
+    }
+
+    private void rate(Duration sample) {
+        long count = 0;
+        long bytes = 0;
+        long first = move.source().revision();
+        try (Changes changes = Changes.watch(move.source(), first, move.tempDir())) {
+            for (Deadline end = Calls.deadline(sample); !end.isExpired();) {
+                for (Revision revision : changes.after(first + count, Integer.MAX_VALUE, end)) {
+                    count++;
+                    bytes += revision.bytes();
+                }
+            }
+        }
+        Target target = move.newTarget();
+        long tried = 0;
+        long begunNanos = System.nanoTime();
+        do {
+            tried += target
+                    .trial((int) Math.min(TRIAL_VALUE_BYTES_MAX, bytes / Math.max(1, count)));
+        } while (System.nanoTime() - begunNanos < sample.toNanos() / 2);
+        double made = count * 1e9 / sample.toNanos();
+        double taken = tried * 1e9 / (System.nanoTime() - begunNanos);
+        judge("rate", made / taken, 1 / SPEED_FACTOR,
+                "the source makes " + Math.round(made) + " revisions a second, and the target took "
+                        + Math.round(taken) + " in a trial");
+    }
+
+    private void look(String subject, Runnable check) {
+        try {
+            check.run();
+        } catch (StatusRuntimeException failed) {
+            say("problem", subject,
+                    Calls.text(failed)
+                            + (failed.getStatus().getCode() == Status.Code.PERMISSION_DENIED
+                                    ? "; the user needs the role root"
+                                    : ""));
+        } catch (CommandFailure failed) {
+            say("problem", subject, failed.text());
+        }
+    }
+
+    /* The share is what the move needs, divided by what there is. */
+    private void judge(String subject, double share, double safeShare, String fact) {
+        String level = share > safeShare ? "warning" : "ok";
+        say(share >= 1 ? "problem" : level, subject, fact);
+    }
+
+    private void ok(String subject, String fact) {
+        say("ok", subject, fact);
+    }
+
+    private void say(String level, String subject, String fact) {
+        hasProblems |= level.equals("problem");
+        move.progress().say("%-8s %-8s %s".formatted(level, subject, fact));
+    }
+}

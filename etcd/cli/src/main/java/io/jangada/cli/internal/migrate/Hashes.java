@@ -1,0 +1,72 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.grpc.Status;
+import io.jangada.api.etcd.HashKVRequest;
+import io.jangada.api.etcd.HashKVResponse;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A comparison of the two histories up to {@code revision}. Both clusters read all their data for it, while the command goes on. */
+record Hashes(Move move, long revision, Future<HashKVResponse> ofSource,
+        Future<HashKVResponse> ofTarget) {
+
+    private static final Duration TIME_MAX = Duration.ofMinutes(10);
+
+    /** Begins the comparison; empty while the compactions differ, since the hashes depend on them. */
+    static Optional<Hashes> begin(Move move, long revision) {
+        long compacted = move.target().compactRevision();
+        if (move.source().compactRevision() != compacted || revision < compacted) {
+            return Optional.empty();
+        }
+        Side source = move.source().atFollower(); // etcd applies nothing while it hashes.
+        Side target = move.target().atFollower();
+        List.of(source, target).forEach(Side::revision); // They may lag.
+        // For the compact revision, etcd 3.4 has no hash, and later versions have that from before the compaction. 0 is the current one.
+        HashKVRequest request = HashKVRequest.newBuilder()
+                .setRevision(revision == compacted ? 0 : revision).build();
+        Function<Side, Future<HashKVResponse>> ask = side -> MaintenanceGrpc
+                .newFutureStub(side.channel()).withDeadlineAfter(TIME_MAX).hashKV(request);
+        return Optional
+                .of(new Hashes(move, revision, ask.apply(source), ask.apply(target)));
+    }
+
+    boolean isDone() {
+        return ofSource.isDone() && ofTarget.isDone();
+    }
+
+    /**
+     * Waits for both hashes. Returns false if a compaction or a write came between, so that they prove nothing.
+     *
+     * @throws CommandFailure if the histories differ
+     */
+    boolean areEqual() {
+        List<HashKVResponse> both = Stream.of(ofSource, ofTarget)
+                .flatMap(answer -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> Calls.await(answer))
+                        .stream())
+                .filter(hash -> compactRevision(hash) < revision
+                        || hash.getHeader().getRevision() == revision)
+                .toList();
+        if (both.size() < 2
+                || compactRevision(both.getFirst()) != compactRevision(both.getLast())) {
+            return false;
+        }
+        if (both.getFirst().getHash() != both.getLast().getHash()) {
+            throw move.diverged("at revision " + revision + " its hash is "
+                    + Integer.toUnsignedString(both.getLast().getHash()) + ", not "
+                    + Integer.toUnsignedString(both.getFirst().getHash()));
+        }
+        move.progress().say("the hashes are equal at revision " + revision);
+        return true;
+    }
+
+    /* A compaction at revision 1 removes nothing. */
+    private static long compactRevision(HashKVResponse hash) {
+        return Math.max(1, hash.getCompactRevision());
+    }
+}

@@ -1,0 +1,31 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.jangada.cli.client.GoDurationConverter;
+import io.jangada.cli.print.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** See {@link Check}. */
+@Command(name = "check", description = "Say what would stand in the way of a move from the source to the target.", mixinStandardHelpOptions = true)
+public final class MigrateCheckCommand implements Callable<Integer> {
+    @Mixin
+    private MoveOptions options = new MoveOptions();
+
+    @Option(names = "--sample", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, description = "How long to count the writes of the source (default: ${DEFAULT-VALUE}).")
+    private Duration sample = Duration.ZERO;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        MoveOptions.requirePositive("--sample", sample);
+        return options.run(move -> {
+            if (!new Check(move).run(sample)) {
+                throw CommandFailure.alreadyTold();
+            }
+        });
+    }
+}

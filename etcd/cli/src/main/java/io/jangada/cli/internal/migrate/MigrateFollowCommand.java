@@ -1,0 +1,29 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.jangada.cli.client.GoDurationConverter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** See {@link Follower}. */
+@Command(name = "follow", description = "Fill the target from the source, and keep it current until a switch. After an interruption, run it again.", mixinStandardHelpOptions = true)
+public final class MigrateFollowCommand implements Callable<Integer> {
+    @Mixin
+    private MoveOptions options = new MoveOptions();
+
+    @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "The time between two comparisons of the hashes (default: ${DEFAULT-VALUE}).")
+    private Duration hashInterval = Duration.ZERO;
+
+    @Option(names = "--dest-unguarded", description = "Accept an etcd without users as the target. It cannot refuse other writers, so no client may use it.")
+    private boolean mayBeUnguarded;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        MoveOptions.requirePositive("--hash-interval", hashInterval);
+        return options.run(move -> new Follower(move, hashInterval, mayBeUnguarded).run());
+    }
+}

@@ -1,0 +1,49 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.jangada.cli.client.GoDurationConverter;
+import io.jangada.cli.print.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** See {@link Switch}. */
+@Command(name = "switch", description = "Stop the writes of the source, compare both clusters, and open the target. \"migrate follow\" must run. After an interruption, run it again.", mixinStandardHelpOptions = true)
+public final class MigrateSwitchCommand implements Callable<Integer> {
+    @Mixin
+    private MoveOptions options = new MoveOptions();
+
+    @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "Reopen the source if the comparison takes longer (default: ${DEFAULT-VALUE}).")
+    private Duration pauseMax = Duration.ZERO;
+
+    @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "How long to wait for the target to catch up, or for a cluster to answer (default: ${DEFAULT-VALUE}).")
+    private Duration patience = Duration.ZERO;
+
+    @Option(names = "--abort", description = "Only reopen the source, after a switch that was interrupted.")
+    private boolean aborts;
+
+    @Option(names = "--without-source", description = "Open a standby whose source is lost for good. You lose the writes that it had not received.")
+    private boolean isSourceLost;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        MoveOptions.requirePositive("--max-pause", pauseMax);
+        MoveOptions.requirePositive("--wait", patience);
+        if (aborts && isSourceLost) {
+            throw CommandFailure.badArguments("--abort and --without-source exclude each other");
+        }
+        return options.run(move -> {
+            Switch change = new Switch(move, pauseMax, patience);
+            if (aborts) {
+                change.abort();
+            } else if (isSourceLost) {
+                change.openWithoutSource();
+            } else {
+                change.run();
+            }
+        });
+    }
+}

@@ -1,0 +1,58 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.grpc.StatusRuntimeException;
+import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.client.Destination;
+import io.jangada.cli.client.EtcdClient;
+import io.jangada.cli.print.CommandFailure;
+import io.jangada.cli.print.GoText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The flags of all three commands. etcdctl's global flags name the source. */
+final class MoveOptions {
+    @Mixin
+    private ClientOptions source = new ClientOptions();
+
+    @Option(names = "--dest-endpoints", split = ",", required = true, paramLabel = "[https://]HOST:PORT", description = "The members of the target; --endpoints has those of the source.")
+    private List<String> endpoints = List.of();
+
+    @Mixin
+    private Destination target = new Destination();
+
+    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Needs room for one snapshot, and for the events that wait (default: ${DEFAULT-VALUE}).")
+    private Path tempDir = Path.of("");
+
+    /** Runs {@code work}, and returns exit code 0. */
+    int run(Consumer<Move> work) throws IOException, InterruptedException {
+        List<String> members = endpoints.stream().map(String::strip).filter(one -> !one.isEmpty())
+                .toList();
+        if (members.isEmpty()) {
+            throw CommandFailure.badArguments("--dest-endpoints names no member");
+        }
+        if (!Files.isDirectory(tempDir)) {
+            throw CommandFailure.badArguments("--temp-dir " + tempDir + " is no directory");
+        }
+        return source.run((from, ignored) -> {
+            try (EtcdClient to = target.connectToCopy(from, members)) {
+                work.accept(Move.of(from, to, tempDir, new Progress(System.out::println)));
+            } catch (StatusRuntimeException failed) {
+                throw CommandFailure.error(Calls.text(failed));
+            }
+        });
+    }
+
+    static void requirePositive(String flag, Duration value) {
+        if (!value.isPositive()) {
+            throw CommandFailure.badArguments(
+                    flag + " is " + GoText.duration(value.toNanos()) + ", not more than 0s");
+        }
+    }
+}

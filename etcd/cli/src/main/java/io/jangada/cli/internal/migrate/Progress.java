@@ -1,0 +1,36 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.migrate;
+
+import io.grpc.Deadline;
+import io.jangada.cli.print.TerminalText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The lines for the operator. They suit a log as well as a terminal. */
+final class Progress {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final Consumer<String> out;
+    private Deadline next = Calls.deadline(Duration.ZERO);
+    private String last = "";
+
+    Progress(Consumer<String> out) {
+        this.out = out;
+    }
+
+    void say(String line) {
+        last = line;
+        next = Calls.deadline(Duration.ZERO);
+        out.accept(TerminalText.line(line));
+    }
+
+    /** Says {@code line} if it is news, and the last such line is some seconds old. */
+    void sometimes(Supplier<String> line) {
+        if (next.isExpired()) {
+            Optional.of(line.get()).filter(text -> !text.equals(last)).ifPresent(this::say);
+            next = Calls.deadline(INTERVAL);
+        }
+    }
+}
