@@ -131,4 +131,24 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- A build without tests has no test-jar. -->
+    <profile>
+      <id>peer-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-network</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -19,6 +19,7 @@ import io.jangada.simulation.wire.EtcdWords;
 import java.net.ConnectException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one request once to one member, and classifies the answer. Has no state. */
@@ -38,6 +39,12 @@ final class Caller {
      * @param millisMax how long it waits; after that the outcome is unknown
      */
     static Response call(Channel channel, Request request, long millisMax) {
+        return call(channel, request, millisMax, Caller::failure);
+    }
+
+    /** The same, with another way to classify a failed call. */
+    static Response call(Channel channel, Request request, long millisMax,
+            Function<StatusRuntimeException, Response> failure) {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withDeadlineAfter(millisMax,
                 TimeUnit.MILLISECONDS);
         LeaseGrpc.LeaseBlockingStub lease = LeaseGrpc.newBlockingStub(channel)
@@ -76,7 +83,7 @@ final class Caller {
                     throw new IllegalArgumentException("no client sends this request: " + alive);
             };
         } catch (StatusRuntimeException failed) {
-            return failure(failed);
+            return failure.apply(failed);
         }
     }
 

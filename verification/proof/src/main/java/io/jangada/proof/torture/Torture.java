@@ -116,7 +116,7 @@ public final class Torture {
         out.accept(String.format(Locale.ROOT, "%9.3f s  the faults are over", clock.seconds()));
         broken.addAll(new Ending(cluster, clock).run(last, plan.keys(), watchers));
         out.accept(String.format(Locale.ROOT, "%9.3f s  checking", clock.seconds()));
-        History history = history(clients, watchers);
+        History history = history(clients.stream().map(Client::record).toList(), watchers);
         cluster.close();
         long checking = System.nanoTime();
         Verdict verdict = RevisionChecker.check(history);
@@ -190,12 +190,13 @@ public final class Torture {
     }
 
     private Watcher watcher(KeyRange range, boolean prevKv, Cluster cluster, int member) {
-        return new Watcher(range, prevKv, cluster.members(), member, clock, timer);
+        return new Watcher(range, prevKv, cluster.members().stream().map(Member::channel).toList(),
+                member, clock, timer);
     }
 
-    private History history(List<Client> clients, List<Watcher> watchers) {
+    static History history(List<List<Operation>> clients, List<Watcher> watchers) {
         HistoryBuilder builder = History.builder();
-        clients.stream().flatMap(client -> client.record().stream())
+        clients.stream().flatMap(List::stream)
                 .sorted(Comparator.comparingLong(Operation::callNanos))
                 .forEach(each -> builder.add(each.client(), each.callNanos(),
                         each.returnNanos(), each.request(), each.response()));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.proof.torture;
 
+import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
@@ -35,7 +36,7 @@ final class Watcher {
 
     private final KeyRange range;
     private final boolean prevKv;
-    private final List<Member> members;
+    private final List<? extends Channel> members;
     private final Clock clock;
     private final ScheduledExecutorService timer;
     private final ReentrantLock lock = new ReentrantLock();
@@ -52,7 +53,8 @@ final class Watcher {
      * @param member the first member to ask
      * @param timer starts the next stream; its tasks must not block
      */
-    Watcher(KeyRange range, boolean prevKv, List<Member> members, int member, Clock clock,
+    Watcher(KeyRange range, boolean prevKv, List<? extends Channel> members, int member,
+            Clock clock,
             ScheduledExecutorService timer) {
         this.range = range;
         this.prevKv = prevKv;
@@ -78,7 +80,7 @@ final class Watcher {
             if (stream != null) {
                 stream.onCompleted();
             }
-            stream = WatchGrpc.newStub(members.get(member).channel())
+            stream = WatchGrpc.newStub(members.get(member))
                     .watch(new Stream(parts.size() - 1));
             stream.onNext(io.jangada.api.etcd.WatchRequest.newBuilder().setCreateRequest(create)
                     .build());

@@ -1,0 +1,266 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.proof.move;
+
+import static io.jangada.proof.move.Site.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.StatusException;
+import io.jangada.api.auth.UserAddOptions;
+import io.jangada.api.etcd.AlarmMember;
+import io.jangada.api.etcd.AlarmRequest;
+import io.jangada.api.etcd.AlarmRequest.AlarmAction;
+import io.jangada.api.etcd.AlarmType;
+import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.AuthRoleDeleteRequest;
+import io.jangada.api.etcd.AuthRoleListRequest;
+import io.jangada.api.etcd.AuthUserAddRequest;
+import io.jangada.api.etcd.AuthUserChangePasswordRequest;
+import io.jangada.api.etcd.AuthUserGetRequest;
+import io.jangada.api.etcd.AuthUserGrantRoleRequest;
+import io.jangada.api.etcd.AuthenticateRequest;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseKeepAliveRequest;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.server.apply.internal.Fences;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves between small clusters: what arrives, and what each command does when something is wrong. */
+@Tag("thorough")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class MoveIT {
+    private static final String PATIENT = "--max-pause=1m";
+    private static final long HOUR = 3_600;
+
+    @AutoClose
+    private final Sites sites;
+
+    MoveIT(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
+        sites = new Sites(folder);
+    }
+
+    @Test
+    void everyKindOfRevisionArrivesAsOneRevisionInBothDirections() throws IOException {
+        Site etcd = sites.etcd(1).withUsers();
+        Site jangada = sites.jangada(1);
+        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        writeEveryKind(etcd, jangada, follow, 10);
+        refuses(jangada, "this cluster is a standby");
+        assertThatThrownBy(() -> renew(jangada, 13))
+                .hasMessageContaining("this cluster is a standby");
+
+        assertThat(sites.migrate("switch", etcd, jangada, PATIENT).exits(0))
+                .contains("Point the clients", "Stop the source");
+        assertThat(follow.exits(0)).doesNotContain("filling");
+        refuses(etcd, "corrupt cluster");
+        jangada.put("before the way back", 13);
+
+        follow = sites.migrate("follow", jangada, etcd).says("following");
+        writeEveryKind(jangada, etcd, follow, 20);
+        refuses(etcd, "permission denied");
+        sites.migrate("switch", jangada, etcd, PATIENT).exits(0);
+        follow.exits(0);
+        refuses(jangada, "this cluster is a standby");
+        assertThat(etcd.put("back", 13)).isEqualTo(jangada.revision() + 1);
+    }
+
+    private static void writeEveryKind(Site source, Site target, Running follow, long lease) {
+        LongStream.range(lease, lease + 4).forEach(id -> source.grant(id, HOUR + id));
+        source.putAll(100_000, i -> PutRequest.newBuilder().setKey(bytes("prefix/" + i)));
+        assertThat(source.delete("prefix/", "prefix0").getDeleted()).isEqualTo(100_000);
+        // Other keys lie between those of the lease, so no few ranges can stand for it.
+        source.putAll(105_000, i -> PutRequest.newBuilder().setKey(bytes("leased/" + i))
+                .setLease(i % 21 == 0 ? 0 : lease));
+        source.revoke(lease);
+        TxnRequest.Builder mixed = TxnRequest.newBuilder();
+        mixed.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("leased/4!"))
+                .setLease(lease + 1);
+        for (List<String> range : List.of(List.of("7", "8"), List.of("1", "4"), List.of("40", "5"),
+                List.of("6", "9"))) {
+            mixed.addSuccessBuilder().getRequestDeleteRangeBuilder()
+                    .setKey(bytes("leased/" + range.getFirst()))
+                    .setRangeEnd(bytes("leased/" + range.getLast()));
+        }
+        source.kv().txn(mixed.build());
+        source.delete("leased/5", "leased/6"); // More events than a transaction has operations.
+        source.put("short-lived", lease + 2);
+        source.revoke(lease + 2);
+        target.awaitEqual(source, follow);
+        source.compact(source.revision() - 1);
+        target.awaitEqual(source, follow);
+    }
+
+    @Test
+    void aFollowerThatTheSourceHasCompactedPastFillsTheGap() throws IOException {
+        Site etcd = sites.etcd(1);
+        Site jangada = sites.jangada(1, "--max-request-bytes=20000");
+        long seed = Long.getLong("jangada.seed", 1);
+        System.out.println("seed " + seed);
+        var random = new SplittableRandom(seed);
+        etcd.grant(1, HOUR);
+        for (int round = 0; round < 3; round++) {
+            for (int i = 0; i < 30; i++) {
+                int first = random.nextInt(3_000);
+                etcd.putAll(100, n -> PutRequest.newBuilder().setKey(bytes("k" + (first + n)))
+                        .setLease(random.nextInt(2)));
+                etcd.delete("k" + (first + 50) / 10, "k" + (first + 50) / 10 + "~");
+                etcd.delete("k" + random.nextInt(3_000), "");
+            }
+            etcd.put("last", 0);
+            etcd.delete("last", "");
+            etcd.compact(etcd.revision() - (round == 1 ? 0 : 20));
+            try (Running follow = sites.migrate("follow", etcd, jangada)) {
+                follow.says(
+                        round == 0 ? "the target is empty" : "the source has compacted revision")
+                        .says("the hashes are equal");
+                jangada.awaitEqual(etcd, follow);
+            }
+        }
+        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        etcd.putAll(100, i -> PutRequest.newBuilder().setKey(bytes("large" + i))
+                .setValue(bytes("x".repeat(1_000))));
+        etcd.revoke(1);
+        jangada.awaitEqual(etcd, follow.says("is too large for one request"));
+
+        etcd.putAll(1, i -> PutRequest.newBuilder().setKey(bytes("huge"))
+                .setValue(bytes("x".repeat(100_000))));
+        assertThat(follow.exits(1)).contains("raise --max-request-bytes");
+        assertThatThrownBy(jangada::revision)
+                .hasMessageContaining("a snapshot is filling this standby");
+        assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
+                .contains("a snapshot is filling");
+    }
+
+    @Test
+    void changesOfUsersArriveOrEndTheFollower() throws IOException {
+        Site etcd = sites.etcd(1);
+        Site jangada = sites.jangada(1);
+        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        awaitLogIn(etcd.withUsers(), jangada, follow, "second");
+        awaitLogIn(etcd, jangada, follow, "third");
+        assertThat(sites.migrate("check", etcd, jangada, "--user=app:third").exits(1))
+                .contains("at the source", "needs the role root");
+        sites.migrate("switch", etcd, jangada, PATIENT).exits(0);
+
+        follow = sites.migrate("follow", jangada, etcd).says("following");
+        jangada.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("new").build());
+        jangada.auth().userAdd(AuthUserAddRequest.newBuilder().setName("tool")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
+        jangada.auth().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("app").build());
+        jangada.auth().userGrantRole(
+                AuthUserGrantRoleRequest.newBuilder().setUser("tool").setRole("new").build());
+        Running.await(follow::output,
+                () -> etcd.auth().userGet(AuthUserGetRequest.newBuilder().setName("tool").build())
+                        .getRolesCount() == 1
+                        && etcd.auth().roleList(AuthRoleListRequest.getDefaultInstance())
+                                .getRolesList().equals(List.of("new", "root")));
+        if (etcd.maintenance().status(StatusRequest.getDefaultInstance()).getVersion()
+                .startsWith("3.4.")) {
+            changePassword(jangada, "fourth");
+            assertThat(follow.exits(1))
+                    .contains("etcd 3.4 cannot take the new password of user \"app\"");
+        } else {
+            awaitLogIn(jangada, etcd, follow, "fourth");
+        }
+    }
+
+    private static void awaitLogIn(Site source, Site target, Running follow, String password) {
+        changePassword(source, password);
+        Running.await(follow::output,
+                () -> !target.auth().authenticate(AuthenticateRequest.newBuilder().setName("app")
+                        .setPassword(password).build()).getToken().isEmpty());
+    }
+
+    private static void changePassword(Site site, String password) {
+        site.auth().userChangePassword(AuthUserChangePasswordRequest.newBuilder().setName("app")
+                .setPassword(password).build());
+    }
+
+    @Test
+    void anEtcdThatDiffersNeverTakesOver() throws IOException {
+        Site jangada = sites.jangada(1);
+        Site etcd = sites.etcd(1);
+        assertThat(sites.migrate("follow", jangada, etcd).exits(1)).contains("--dest-unguarded");
+        jangada.grant(1, HOUR);
+        jangada.put("a", 1);
+        etcd.grant(1, HOUR + 1);
+        etcd.put("a", 1);
+        assertThat(sites.migrate("switch", jangada, etcd, PATIENT).exits(1))
+                .contains("the source is open again", "has a TTL of 3601 s at the target");
+
+        jangada.put("b", 0);
+        etcd.put("b", 1);
+        assertThat(sites.migrate("follow", jangada, etcd, "--dest-unguarded").exits(1))
+                .contains("at revision 3 its hash is");
+        assertThat(sites.migrate("switch", jangada, etcd, PATIENT).exits(1))
+                .contains("at revision 3 its hash is");
+        etcd.maintenance().alarm(AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE)
+                .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
+        assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms").exits(1))
+                .contains("it must be new", "the source has NOSPACE on member 7");
+    }
+
+    @Test
+    void twoJangadaClustersTakeTurnsAsTheStandby() throws IOException {
+        Site first = sites.jangada(1).withUsers();
+        Site second = sites.jangada(1);
+        first.put("a", 0);
+        Running follow = sites.migrate("follow", first, second).says("the hashes are equal");
+
+        fence(first, Fences.of(clusterId(second) + 1, 1), AlarmAction.ACTIVATE);
+        assertThat(sites.migrate("switch", first, second, PATIENT).exits(1))
+                .contains("not switched");
+        fence(first, Fences.of(clusterId(second) + 1, 1), AlarmAction.DEACTIVATE);
+        fence(first, Fences.of(clusterId(second), 1), AlarmAction.ACTIVATE); // As a switch leaves it that is killed.
+        refuses(first, "corrupt cluster");
+        sites.migrate("switch", first, second, "--abort").exits(0);
+        first.put("b", 0);
+
+        sites.migrate("switch", first, second, PATIENT).exits(0);
+        follow.exits(0);
+        assertThat(sites.migrate("switch", first, second, "--abort").exits(1))
+                .contains("has been decided");
+        refuses(first, "this cluster is a standby");
+        second.put("c", 0);
+        follow = sites.migrate("follow", second, first);
+        first.awaitEqual(second, follow);
+
+        second.members().getFirst().close();
+        sites.migrate("switch", second, first, "--without-source").exits(0);
+        assertThat(follow.exits(0)).doesNotContain("filling");
+        assertThat(first.put("d", 0)).isEqualTo(5);
+    }
+
+    private static long clusterId(Site site) {
+        return site.maintenance().status(StatusRequest.getDefaultInstance()).getHeader()
+                .getClusterId();
+    }
+
+    private static void fence(Site site, AlarmMember fence, AlarmAction action) {
+        site.maintenance().alarm(AlarmRequest.newBuilder().setAction(action)
+                .setAlarm(fence.getAlarm()).setMemberID(fence.getMemberID()).build());
+    }
+
+    private static void renew(Site site, long lease) throws StatusException, InterruptedException {
+        var stream = LeaseGrpc.newBlockingV2Stub(site.asRoot()).leaseKeepAlive();
+        stream.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        stream.read();
+    }
+
+    private static void refuses(Site site, String why) {
+        assertThatThrownBy(() -> site.put("refused", 0)).hasMessageContaining(why);
+    }
+}

@@ -1,0 +1,212 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.proof.move;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.jangada.api.auth.Permission;
+import io.jangada.api.auth.UserAddOptions;
+import io.jangada.api.etcd.AuthEnableRequest;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.AuthRoleGrantPermissionRequest;
+import io.jangada.api.etcd.AuthUserAddRequest;
+import io.jangada.api.etcd.AuthUserGrantRoleRequest;
+import io.jangada.api.etcd.CompactionRequest;
+import io.jangada.api.etcd.DeleteRangeRequest;
+import io.jangada.api.etcd.DeleteRangeResponse;
+import io.jangada.api.etcd.HashKVRequest;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseLeasesRequest;
+import io.jangada.api.etcd.LeaseRevokeRequest;
+import io.jangada.api.etcd.LeaseStatus;
+import io.jangada.api.etcd.LeaseTimeToLiveRequest;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A cluster of etcd or Jangada. Its helpers call the first member as root. */
+public final class Site {
+    static final String PASSWORD = "secret";
+    static final ByteString ALL = bytes("\0");
+
+    private final List<Running> members = new ArrayList<>();
+    private final List<String> endpoints = new ArrayList<>();
+    private final List<ManagedChannel> asRoot = new ArrayList<>();
+    private final List<ManagedChannel> asApp = new ArrayList<>();
+
+    Site(Sites sites, List<String> program, int size, Path data) throws IOException {
+        List<Integer> ports = FreePorts.reserve(2 * size);
+        List<String> peers = ports.stream().skip(size).map(port -> "http://127.0.0.1:" + port)
+                .toList();
+        String all = IntStream.range(0, size).mapToObj(i -> "m" + i + "=" + peers.get(i))
+                .collect(Collectors.joining(","));
+        for (int i = 0; i < size; i++) {
+            endpoints.add("https://127.0.0.1:" + ports.get(i));
+            List<String> command = new ArrayList<>(program);
+            command.addAll(List.of("--name=m" + i, "--data-dir=" + data.resolve("m" + i),
+                    "--initial-cluster=" + all,
+                    "--listen-client-urls=" + endpoints.get(i),
+                    "--advertise-client-urls=" + endpoints.get(i),
+                    "--listen-peer-urls=" + peers.get(i),
+                    "--initial-advertise-peer-urls=" + peers.get(i)));
+            members.add(sites.start("member", command));
+            asRoot.add(sites.connect(ports.get(i), "root"));
+            asApp.add(sites.connect(ports.get(i), "app"));
+        }
+        awaitMembers();
+    }
+
+    /** Waits until each member takes part. */
+    public void awaitMembers() {
+        for (int i = 0; i < members.size(); i++) {
+            ManagedChannel channel = asRoot.get(i);
+            Running.await(members.get(i).says("ready to serve client requests")::output, () -> {
+                channel.resetConnectBackoff();
+                return KVGrpc.newBlockingStub(channel).withDeadlineAfter(Duration.ofSeconds(2))
+                        .range(RangeRequest.newBuilder().setKey(ALL).build()).hasHeader();
+            });
+            asApp.get(i).resetConnectBackoff();
+        }
+    }
+
+    public List<Running> members() {
+        return members;
+    }
+
+    /** A connection to each member as the user app, who may write all keys. */
+    public List<ManagedChannel> asApp() {
+        return asApp;
+    }
+
+    public Channel asRoot() {
+        return asRoot.getFirst();
+    }
+
+    String endpoints() {
+        return String.join(",", endpoints);
+    }
+
+    KVGrpc.KVBlockingStub kv() {
+        return KVGrpc.newBlockingStub(asRoot());
+    }
+
+    LeaseGrpc.LeaseBlockingStub lease() {
+        return LeaseGrpc.newBlockingStub(asRoot());
+    }
+
+    AuthGrpc.AuthBlockingStub auth() {
+        return AuthGrpc.newBlockingStub(asRoot());
+    }
+
+    MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
+        return MaintenanceGrpc.newBlockingStub(asRoot());
+    }
+
+    /** Adds the users root and app, and enables them. */
+    public Site withUsers() {
+        for (String name : List.of("root", "app")) {
+            auth().userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD)
+                    .setOptions(UserAddOptions.getDefaultInstance()).build());
+            auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+            auth().userGrantRole(
+                    AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+        }
+        auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName("app")
+                .setPerm(Permission.newBuilder().setPermType(Permission.Type.READWRITE).setKey(ALL)
+                        .setRangeEnd(ALL))
+                .build());
+        auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        return this;
+    }
+
+    /** Puts a key as the user app, and returns the revision. */
+    long put(String key, long lease) {
+        return KVGrpc.newBlockingStub(asApp.getFirst()).withWaitForReady()
+                .put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes("of " + key))
+                        .setLease(lease).build())
+                .getHeader().getRevision();
+    }
+
+    /** Makes {@code count} puts, many in each revision. */
+    void putAll(int count, IntFunction<PutRequest.Builder> put) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = 0; i < count; i++) {
+            txn.addSuccessBuilder().setRequestPut(put.apply(i));
+            if (txn.getSuccessCount() == 128 || i == count - 1) {
+                kv().txn(txn.build());
+                txn.clear();
+            }
+        }
+    }
+
+    DeleteRangeResponse delete(String from, String to) {
+        return kv().deleteRange(
+                DeleteRangeRequest.newBuilder().setKey(bytes(from)).setRangeEnd(bytes(to)).build());
+    }
+
+    void grant(long id, long ttlSeconds) {
+        lease().leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
+    }
+
+    void revoke(long id) {
+        lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+
+    void compact(long revision) {
+        kv().compact(
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+    }
+
+    long revision() {
+        return kv().range(RangeRequest.newBuilder().setKey(ALL).build()).getHeader().getRevision();
+    }
+
+    /** The TTL of each lease. */
+    Map<Long, Long> leases() {
+        return lease().leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
+                .collect(Collectors.toMap(LeaseStatus::getID,
+                        one -> lease().leaseTimeToLive(
+                                LeaseTimeToLiveRequest.newBuilder().setID(one.getID()).build())
+                                .getGrantedTTL()));
+    }
+
+    /** The distinct hashes of the members at {@code revision}, each with its compact revision. */
+    Set<String> hashes(long revision) {
+        return asRoot.stream()
+                .map(channel -> MaintenanceGrpc.newBlockingStub(channel)
+                        .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()))
+                .map(hash -> hash.getHash() + " after " + hash.getCompactRevision())
+                .collect(Collectors.toSet());
+    }
+
+    private List<Object> state() {
+        return List.of(revision(), hashes(0), leases(),
+                kv().range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setCountOnly(true)
+                        .build()).getCount());
+    }
+
+    /** Waits until this cluster has the history, the compaction and the leases of {@code source}. */
+    void awaitEqual(Site source, Running follow) {
+        Running.await(() -> source.state() + ":\n" + follow.output(),
+                () -> revision() == source.revision() && state().equals(source.state()));
+    }
+
+    static ByteString bytes(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+}
