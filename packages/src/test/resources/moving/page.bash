@@ -1,0 +1,41 @@
+# What the tests of docs/moving.md share. MovingPageIT runs them in a network of their own, and in a folder with the page's blocks of code.
+set -euo pipefail
+trap '[ $? = 0 ] || tail -n 20 ./*.log' EXIT
+ip link set lo up
+export JANGADA_JAVA_OPTS=-XX:TieredStopAtLevel=1 JANGADA_COMMAND_TIMEOUT=60s JANGADA_DIAL_TIMEOUT=60s JANGADA_MAX_PAUSE=60s
+
+# Prints the name of the one block that has these words, and marks it as used.
+block() {
+  local file
+  file=$(grep -lF -- "$1" blocks/*)
+  cp "$file" used/
+  echo "$file"
+}
+
+step() {
+  # shellcheck source=/dev/null
+  . "$(block "$1")"
+}
+
+await() {
+  local end=$((SECONDS + 180))
+  until "$@" &>await.log; do
+    ((SECONDS < end))
+    sleep 0.2
+  done
+}
+
+# shellcheck disable=SC2016 # These are words of the page.
+forth='--endpoints $old'
+
+check_and_follow() {
+  step "check $forth"
+  step "follow $forth"
+  follower=$!
+  await grep 'the hashes are equal' follow.log
+}
+
+switch() {
+  step "switch $forth"
+  wait "$follower"
+}
