@@ -21,9 +21,13 @@ import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
+import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchRequest;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,7 +108,7 @@ class MoveIT {
     }
 
     @Test
-    void aFollowerThatTheSourceHasCompactedPastFillsTheGap() throws IOException {
+    void aFollowerThatTheSourceHasCompactedPastFillsTheGap() throws Exception {
         Site etcd = sites.etcd(1);
         Site jangada = sites.jangada(1, "--max-request-bytes=20000");
         long seed = Long.getLong("jangada.seed", 1);
@@ -130,10 +134,15 @@ class MoveIT {
             }
         }
         Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        var watch = WatchGrpc.newBlockingV2Stub(jangada.asRoot()).watch();
+        watch.write(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("large1"))).build());
+        assertThat(watch.read().getCreated()).isTrue();
         etcd.putAll(100, i -> PutRequest.newBuilder().setKey(bytes("large" + i))
                 .setValue(bytes("x".repeat(1_000))));
         etcd.revoke(1);
         jangada.awaitEqual(etcd, follow.says("is too large for one request"));
+        assertThatThrownBy(watch::read).hasMessageContaining("a snapshot is filling this standby");
 
         etcd.putAll(1, i -> PutRequest.newBuilder().setKey(bytes("huge"))
                 .setValue(bytes("x".repeat(100_000))));
@@ -201,6 +210,11 @@ class MoveIT {
         assertThat(sites.migrate("switch", jangada, etcd, PATIENT).exits(1))
                 .contains("the source is open again", "has a TTL of 3601 s at the target");
 
+        // No follower has granted these leases at the target, so the switch must, within its pause.
+        LongStream.range(2, 2_000).forEach(id -> jangada.grant(id, HOUR));
+        assertThat(sites.migrate("switch", jangada, etcd, "--max-pause=200ms").exits(1))
+                .contains("the source is open again: the pause has exceeded 200ms");
+
         jangada.put("b", 0);
         etcd.put("b", 1);
         assertThat(sites.migrate("follow", jangada, etcd, "--dest-unguarded").exits(1))
@@ -211,6 +225,25 @@ class MoveIT {
                 .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
         assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms").exits(1))
                 .contains("it must be new", "the source has NOSPACE on member 7");
+    }
+
+    @Test
+    void aSingleEtcdWhoseLeasesHaveRunOutFollowsAfterARestart() throws IOException {
+        Site jangada = sites.jangada(1);
+        Site etcd = sites.etcd(1);
+        AlarmMember fence = Fences.of(clusterId(jangada), 1);
+        etcd.grant(1, 8);
+        fence(etcd, fence, AlarmAction.ACTIVATE);
+        Running.await(() -> "the lease to run out",
+                () -> etcd.lease()
+                        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(1).build())
+                        .getTTL() < 0);
+
+        Running follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
+                .says("restart its leader");
+        etcd.members().getFirst().restart();
+
+        follow.says("following");
     }
 
     @Test
