@@ -14,7 +14,6 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.AppliedRecord;
-import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.internal.admission.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
@@ -53,7 +52,6 @@ public final class LeaseKeeper {
     private long term;
     /** The time at which the next check is due. */
     private long dueNanos;
-    /** Whether the cluster was a standby at the last check. */
     private boolean isStandby;
 
     /**
@@ -97,7 +95,9 @@ public final class LeaseKeeper {
             return;
         }
         postponeAfterStall();
-        followStandby(of);
+        if (isStandby) {
+            clock.postpone(CHECK_NANOS);
+        }
         followRole();
         long applied = status.applied();
         // This task runs after the queued grants and revocations up to that index.
@@ -145,16 +145,6 @@ public final class LeaseKeeper {
         long lateNanos = time.nanos() - dueNanos;
         if (lateNanos > CHECK_NANOS) {
             clock.postpone(lateNanos);
-        }
-    }
-
-    /* Clients renew their leases at the source. So the time stands still in a standby, and begins again in full when it opens. */
-    private void followStandby(LocalMember of) {
-        if (isStandby != StoredStandby.isStandby(of.store())) {
-            isStandby = !isStandby;
-            demote();
-        } else if (isStandby) {
-            clock.postpone(CHECK_NANOS);
         }
     }
 
@@ -237,6 +227,20 @@ public final class LeaseKeeper {
             followRole(); // A new leader may start its deadlines only at the next check, and would then give each lease its full time.
             clock.postpone(-span.toNanos());
             schedule.advance(span.toNanos());
+        });
+    }
+
+    /**
+     * Sets whether the cluster is a standby, whose clients renew their leases elsewhere. The time of leases then stands still, and begins
+     * again in full when the cluster opens.
+     */
+    public void standby(boolean now) {
+        loop.execute(() -> {
+            if (isStandby != now) {
+                isStandby = now;
+                demote();
+                followRole();
+            }
         });
     }
 

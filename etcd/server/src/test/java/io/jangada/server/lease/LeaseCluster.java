@@ -14,6 +14,7 @@ import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,12 @@ final class LeaseCluster {
         }
     }
 
-    private record Effects(LeaseKeeper keeper) implements ApplyObserver {
+    private record Effects(LeaseKeeper keeper, MvccStore store) implements ApplyObserver {
+        @Override
+        public void standbyChanged() {
+            keeper.standby(StoredStandby.isStandby(store));
+        }
+
         @Override
         public void leaseGranted(long id, long ttlSeconds) {
             keeper.granted(id, ttlSeconds);
@@ -64,7 +70,7 @@ final class LeaseCluster {
             LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), virtual.loops().clock(),
                     Duration.ofSeconds(id == 1 ? INTERVAL_SECONDS : 0));
             Seat seat = new Seat(virtual.startOn(hub, id, IDS, store,
-                    new Applier(store, List.of(), new Effects(keeper))), keeper);
+                    new Applier(store, List.of(), new Effects(keeper, store))), keeper);
             seat.member.node().addObserver(seat);
             keeper.start(seat.member);
             seats.add(seat);

@@ -3,6 +3,7 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.CorruptCheck;
+import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
@@ -96,7 +97,9 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
 
     @Override
     public void standbyChanged() {
-        standby.set(StoredStandby.of(store));
+        StandbyRecord now = StoredStandby.of(store);
+        standby.set(now);
+        leases.standby(now.getSource() != 0);
     }
 
     @Override
