@@ -149,6 +149,8 @@ class MoveIT {
         assertThat(follow.exits(1)).contains("raise --max-request-bytes");
         assertThatThrownBy(jangada::revision)
                 .hasMessageContaining("a snapshot is filling this standby");
+        assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms").exits(1))
+                .contains("not filled yet");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
                 .contains("a snapshot is filling");
     }

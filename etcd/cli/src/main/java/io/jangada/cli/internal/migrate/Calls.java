@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.KVGrpc;
 import io.jangada.cli.client.Refusals;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.server.internal.standby.StandbyGuard;
@@ -53,7 +54,9 @@ record Calls(String side, long timeoutMillis) implements ClientInterceptor {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
                 headers.put(NEEDS_LEADER, "true");
-                headers.put(StandbyGuard.READS_UNFINISHED, "true");
+                if (method.equals(KVGrpc.getRangeMethod())) {
+                    headers.put(StandbyGuard.READS_UNFINISHED, "true");
+                }
                 super.start(new SimpleForwardingClientCallListener<>(listener) {
                     @Override
                     public void onClose(Status status, Metadata trailers) {

@@ -156,10 +156,7 @@ final class Follower {
             move.progress().say("copied the users and roles");
         }
         leases.copy();
-        long compacted = move.source().compactRevision();
-        if (compacted <= revision && compacted > move.target().compactRevision()) {
-            target.compact(compacted);
-        }
+        move.copyCompaction(target, revision);
         if (hashes != null && hashes.isDone()) {
             nextHashes = hashes.areEqual() ? Calls.deadline(hashInterval) : nextHashes;
             hashes = null;

@@ -60,7 +60,7 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
     }
 
     /** Refuses a source that is a copy itself, and a target that cannot have a beginning of its history. */
-    void checkHistories(Target follower) {
+    void checkHistories(Target writer) {
         if (source.followed() != 0) {
             throw CommandFailure
                     .error("the source is a standby of cluster " + GoText.id(source.followed()));
@@ -70,7 +70,7 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
             throw diverged("it is at revision " + revision + ", and the source only at "
                     + source.revision());
         }
-        follower.check();
+        writer.check();
     }
 
     /** Whether any client could write to the target while it follows. */
@@ -87,6 +87,14 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
 
     Target newTarget() {
         return target.isJangada() ? new JangadaTarget(this) : new EtcdTarget(this);
+    }
+
+    /** Compacts the target like the source, once its {@code revision} allows that. */
+    void copyCompaction(Target writer, long revision) {
+        long compacted = source.compactRevision();
+        if (compacted <= revision && compacted > target.compactRevision()) {
+            writer.compact(compacted);
+        }
     }
 
     private Side arbiter() {

@@ -86,13 +86,7 @@ final class Switch {
 
     private void attempt(long attempt) {
         Target target = move.newTarget();
-        move.checkHistories(target);
-        if (move.source().revision() - move.target().revision() > Changes.LAG_MAX) {
-            throw notFollowing("the target is over " + Changes.LAG_MAX + " revisions behind");
-        }
-        if (!target.hasUsers() || !move.target().alarms().isEmpty()) {
-            throw notFollowing("the target lacks the current users and roles, or has an alarm");
-        }
+        requireFollowing(target);
         Users users = move.sourceUsers().stamp();
         Leases leases = new Leases(move, target);
         compared = move.target().revision();
@@ -124,6 +118,20 @@ final class Switch {
                             + leases.shortestTtlSeconds()
                                     .map(ttl -> "; the shortest lease lasts " + ttl + " s")
                                     .orElse(""));
+        }
+    }
+
+    private void requireFollowing(Target target) {
+        move.checkHistories(target);
+        if (move.target().isJangada()
+                && !move.target().standby().getRecord().getFilledTo().isEmpty()) {
+            throw notFollowing("the target is not filled yet");
+        }
+        if (move.source().revision() - move.target().revision() > Changes.LAG_MAX) {
+            throw notFollowing("the target is over " + Changes.LAG_MAX + " revisions behind");
+        }
+        if (!target.hasUsers() || !move.target().alarms().isEmpty()) {
+            throw notFollowing("the target lacks the current users and roles, or has an alarm");
         }
     }
 
@@ -166,6 +174,7 @@ final class Switch {
         if (move.target().revision() != compared) {
             throw move.diverged("it has revisions after " + compared);
         }
+        move.copyCompaction(target, compared);
     }
 
     /* Stops the source's writes, and returns once the switch is decided. Otherwise it reopens the source, and ends the command. */
