@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -46,6 +47,8 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     private final Spool spool;
     private @Nullable ClientCallStreamObserver<WatchRequest> call;
     private @Nullable RuntimeException failure;
+    /** Completes after the last callback, which still needs the connection. */
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private long memoryBytes;
     /* This object has the revisions after the first of these, up to the second. */
     private long dropped;
@@ -171,6 +174,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
 
     @Override
     public synchronized void onError(Throwable thrown) {
+        ended.complete(true);
         StatusRuntimeException failed = Status.fromThrowable(thrown)
                 .asRuntimeException(Status.trailersFromThrowable(thrown));
         end(Calls.isTooLarge(failed)
@@ -181,6 +185,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
 
     @Override
     public void onCompleted() {
+        ended.complete(true);
         end(Calls.notYet("the " + side + " has ended the watch"));
     }
 
@@ -193,8 +198,9 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
         end(Calls.notYet("the watch is closed"));
+        ended.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
         try {
             spool.close();
         } catch (IOException failed) {

@@ -88,7 +88,7 @@ final class Renewals implements Runnable {
                 .toList();
         CompletableFuture<Integer> done = new CompletableFuture<>();
         StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(side.channel())
-                .withDeadlineAfter(ROUND_MAX)
+                .withDeadlineAfter(ROUND_MAX).withExecutor(Runnable::run)
                 .leaseKeepAlive(new StreamObserver<>() {
                     @Override
                     public void onNext(LeaseKeepAliveResponse renewed) {
