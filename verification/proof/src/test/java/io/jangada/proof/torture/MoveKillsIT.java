@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -98,6 +99,10 @@ class MoveKillsIT {
                     .as("changes of the cluster that accepts writes").hasSize(moveCount);
             Verdict verdict = RevisionChecker
                     .check(Torture.history(records, List.of(watcher, atEtcd)));
+            if (verdict instanceof Verdict.Violated found) { // Its own text has all events of a watch.
+                throw new AssertionError(
+                        found.kind() + ": " + found.what() + " " + found.operations());
+            }
             assertThat(verdict).isInstanceOf(Verdict.Passed.class);
             System.out.println(verdict);
         } finally {
@@ -187,10 +192,13 @@ class MoveKillsIT {
     }
 
     /* An etcd that follows needs the history since its revision, and leases that outlast a restart of the follower. */
-    private static Request allowed(Request request, int phase, Requests requests) {
+    private Request allowed(Request request, int phase, Requests requests) {
         return switch (request) {
             case Request.LeaseGrant grant -> new Request.LeaseGrant(grant.lease(), 3_600);
             case Request.Compact ignored when phase % 4 != 0 -> requests.put(0);
+            // Debian's etcd drops the deletions of the compact revision itself, so a watch from there would miss them, also at a copy.
+            case Request.Compact(long revision) ->
+                new Request.Compact(Objects.requireNonNullElse(acceptedBy.floorKey(revision), 1L));
             default -> request;
         };
     }
