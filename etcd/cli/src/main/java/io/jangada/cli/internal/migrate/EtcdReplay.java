@@ -19,7 +19,7 @@ import java.util.Set;
  * A transaction that applies the first of some revisions that an etcd still lacks.
  *
  * <p>etcd makes one revision for each request, and reorders requests that arrive together. To wait for each answer would cost a
- * round through its log for each revision. So the follower sends this transaction {@code count} times at once, and their order does not matter.
+ * round through its log for each revision. So the command sends this transaction {@code count} times at once, and their order does not matter.
  */
 record EtcdReplay(TxnRequest txn, int count) {
     /** The work of etcd grows with the square of this count; twice as many were no faster. */

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** See {@link Follower}. */
+/** See {@link Follow}. */
 @Command(name = "follow", description = "Fill the target from the source, and keep it current until a switch. After an interruption, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateFollowCommand implements Callable<Integer> {
     @Mixin
@@ -24,6 +24,6 @@ public final class MigrateFollowCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         MoveOptions.requirePositive("--hash-interval", hashInterval);
-        return options.run(move -> new Follower(move, hashInterval, mayBeUnguarded).run());
+        return options.run(move -> new Follow(move, hashInterval, mayBeUnguarded).run());
     }
 }

@@ -72,7 +72,7 @@ final class Renewals implements Runnable {
                 }
                 renew();
                 isConnected = true;
-            } catch (StatusRuntimeException | CommandFailure ignored) { // The follower meets the same trouble, and reports it.
+            } catch (StatusRuntimeException | CommandFailure ignored) { // The replay meets the same trouble, and reports it.
                 isConnected = false;
             }
             LockSupport.parkNanos(INTERVAL.toNanos());

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Moves the writes from the source to the target, while a {@link Follower} runs. {@link Move} says why at most one of them accepts writes.
+ * Moves the writes from the source to the target, while {@link Follow} runs. {@link Move} says why at most one of them accepts writes.
  *
  * <p>A hash of a large store takes longer than the writes may pause. So the switch compares the hashes first, and from their revision on
  * it compares each event.
@@ -162,7 +162,7 @@ final class Switch {
     }
 
     private void compareRest(Target target, Leases leases) {
-        // The second round confirms the first. The follower may change a lease between them.
+        // The second round confirms the first. "migrate follow" may change a lease between them.
         Optional<String> difference = leases.copy().flatMap(first -> leases.copy())
                 .flatMap(second -> leases.copy());
         if (difference.isPresent()) {

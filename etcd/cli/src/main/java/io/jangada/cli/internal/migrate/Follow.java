@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the target current until a switch opens it. After each failure it connects again, and goes on at the target's revision. */
-final class Follower {
-    /** How often the follower looks for what no watch shows: leases, users, compactions and a switch. */
+final class Follow {
+    /** How often the command looks for what no watch shows: leases, users, compactions and a switch. */
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final int REVISIONS_MAX = 2_000;
@@ -30,7 +30,7 @@ final class Follower {
     private @Nullable Changes changes;
 
     /** @param mayBeUnguarded whether to accept an etcd target that cannot refuse other writers */
-    Follower(Move move, Duration hashInterval, boolean mayBeUnguarded) {
+    Follow(Move move, Duration hashInterval, boolean mayBeUnguarded) {
         this.move = move;
         this.hashInterval = hashInterval;
         this.mayBeUnguarded = mayBeUnguarded;
