@@ -1,21 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.migrate;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
 import io.grpc.Deadline;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.api.etcd.KVGrpc;
 import io.jangada.cli.client.Refusals;
 import io.jangada.cli.print.CommandFailure;
-import io.jangada.server.internal.standby.StandbyGuard;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -29,48 +19,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * What all calls to one side share. A request has a time limit, a member without a leader ends the call, and an error names the side.
- * Immutable.
- */
-record Calls(String side, long timeoutMillis) implements ClientInterceptor {
-    private static final Metadata.Key<String> NEEDS_LEADER = Metadata.Key.of("hasleader",
-            Metadata.ASCII_STRING_MARSHALLER);
-    /** The client adds this trailer itself. */
-    private static final Metadata.Key<String> SIDE = Metadata.Key.of("jangada-side",
-            Metadata.ASCII_STRING_MARSHALLER);
+/** Waits for gRPC calls, and makes and reads their failures. Stateless. */
+final class Calls {
     private static final int OPEN_CALLS_MAX = 64;
 
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
-            Channel next) {
-        boolean needsLimit = options.getDeadline() == null
-                && method.getType() == MethodDescriptor.MethodType.UNARY;
-        return new SimpleForwardingClientCall<>(
-                next.newCall(method,
-                        needsLimit
-                                ? options.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-                                : options)) {
-            @Override
-            public void start(Listener<A> listener, Metadata headers) {
-                headers.put(NEEDS_LEADER, "true");
-                if (method.equals(KVGrpc.getRangeMethod())) {
-                    headers.put(StandbyGuard.READS_UNFINISHED, "true");
-                }
-                super.start(new SimpleForwardingClientCallListener<>(listener) {
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        trailers.put(SIDE, side);
-                        super.onClose(status, trailers);
-                    }
-                }, headers);
-            }
-        };
-    }
+    private Calls() {}
 
     /** The reason for {@code failure}, in one line. */
     static String text(StatusRuntimeException failure) {
-        String side = failure.getTrailers() == null ? null : failure.getTrailers().get(SIDE);
+        String side = failure.getTrailers() == null
+                ? null
+                : failure.getTrailers().get(SideInterceptor.SIDE);
         return side == null
                 ? String.valueOf(failure.getStatus().getDescription())
                 : "at the " + side + ": " + Refusals.text(failure.getStatus());
@@ -131,14 +90,6 @@ record Calls(String side, long timeoutMillis) implements ClientInterceptor {
 
     static Deadline deadline(Duration fromNow) {
         return Deadline.after(fromNow.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    static void pause(Duration span) {
-        try {
-            Thread.sleep(span);
-        } catch (InterruptedException ignored) {
-            throw interrupted();
-        }
     }
 
     static CommandFailure interrupted() {

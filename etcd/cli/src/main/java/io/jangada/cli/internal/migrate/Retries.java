@@ -35,15 +35,24 @@ final class Retries {
                 return;
             } catch (StatusRuntimeException failed) {
                 if (end.isExpired() || (!PASSING.contains(failed.getStatus().getCode())
-                        && ++refusalCount == REFUSALS_MAX)) {
+                        && ++refusalCount >= REFUSALS_MAX)) {
                     throw failed;
                 }
                 if (!Calls.text(failed).equals(lastReason)) {
                     lastReason = Calls.text(failed);
                     out.accept("trying again: " + lastReason);
                 }
-                Calls.pause(PAUSE);
+                pause();
             }
+        }
+    }
+
+    /* No event tells when a cluster is back. This blocks only the command's thread. */
+    private static void pause() {
+        try {
+            Thread.sleep(PAUSE);
+        } catch (InterruptedException ignored) {
+            throw Calls.interrupted();
         }
     }
 

@@ -36,7 +36,7 @@ final class Side {
 
     private final String name;
     private final EtcdClient client;
-    /** Null before {@link #connect}, which alone writes it. */
+    /** Null before the first connection. Only the thread that connects writes it. */
     private volatile @Nullable Member member;
     private boolean isJangada;
     private long knownCompactRevision = 1;
@@ -108,7 +108,7 @@ final class Side {
     private Optional<Member> ask(String endpoint) {
         return client.logIn(endpoint).map(plain -> {
             Channel channel = ClientInterceptors.intercept(plain,
-                    new Calls(name, client.requestTimeoutMillis()));
+                    new SideInterceptor(name, client.requestTimeoutMillis()));
             return new Member(endpoint, channel, MaintenanceGrpc.newBlockingStub(channel)
                     .status(StatusRequest.getDefaultInstance()));
         });
