@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.grpc.Grpc;
@@ -26,6 +27,7 @@ import io.jangada.server.trace.RequestTrace;
 import io.jangada.testkit.EtcdCluster;
 import io.jangada.testkit.EtcdExtension;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,23 @@ class ConsolePageTest {
         assertThat(stepsOf(page, "of another client")).containsSubsequence("received", "proposed",
                 "forwarded", "appended", "sent", "appended", "forced", "acknowledged", "committed",
                 "applied", "answered");
+    }
+
+    @Test
+    void aClickWaitsLongerForASlowMemberThanTheFiguresDo() {
+        Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
+        List<Route> held = new ArrayList<>();
+        page.route("**/console/api/requests/*", held::add);
+        Pages.button(page, "A read").click();
+        page.waitForCondition(() -> !held.isEmpty());
+
+        page.route("**/console/api/unanswered", ignored -> {});
+        assertThat(page.evaluate(
+                "import('/console/api.js').then(api => api.askBriefly('unanswered').catch(api.reason))"))
+                .isEqualTo("the member did not answer within 3 s");
+        held.getFirst().resume();
+
+        assertThat(stepsOf(page, "Range")).contains("answered");
     }
 
     @Test

@@ -1,8 +1,8 @@
 // The member's answers. The token of a user lives in this module alone: not in the address, not in a cookie, not on disk.
 
-/** The time limit of a question for figures. The member waits less than a second for its peers. */
-const askMillis = 3000;
-/** The time limit of a call. The member itself gives up on a request after 7 s. */
+/** The time limit of a question that the page repeats. The member waits less than a second for its peers. */
+const briefMillis = 3000;
+/** The time limit of any other question or call. The member itself gives up on a request after 7 s. */
 const callMillis = 15_000;
 
 let token = "";
@@ -77,10 +77,19 @@ async function answer(path, options) {
 /**
  * What the console's own part of the member says.
  * @param {string} question
+ * @param {number} [millis]
  * @returns {Promise<any>}
  */
-export function ask(question) {
-  return within(askMillis, async signal => (await answer(`/console/api/${question}`, {signal})).json());
+export function ask(question, millis = callMillis) {
+  return within(millis, async signal => (await answer(`/console/api/${question}`, {signal})).json());
+}
+
+/**
+ * The same for a question that the page repeats. It gives up early, so that the page can say that its figures are old.
+ * @param {string} question
+ */
+export function askBriefly(question) {
+  return ask(question, briefMillis);
 }
 
 /**

@@ -1,5 +1,5 @@
 // Shows one view at a time, and asks the member once a second for what that view needs, while the page can be seen.
-import {ask, isLoggedIn, logout, reason, whenLoginIsNeeded} from "./api.js";
+import {askBriefly, isLoggedIn, logout, reason, whenLoginIsNeeded} from "./api.js";
 import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
 import {clusterView} from "./cluster.js";
@@ -89,12 +89,12 @@ async function poll() {
   isAsking = true;
   const asked = view;
   try {
-    about ??= await ask("about");
+    about ??= await askBriefly("about");
     if (asked) {
       /** @type {Cluster | undefined} */
-      const cluster = asked.needs?.includes("cluster") ? await ask("cluster") : undefined;
+      const cluster = asked.needs?.includes("cluster") ? await askBriefly("cluster") : undefined;
       const own = cluster?.members.find(one => one.self);
-      answers = remember(own?.figures ?? await ask("member"), cluster);
+      answers = remember(own?.figures ?? await askBriefly("member"), cluster);
       say(standing, `${own?.name || "this member"}: ${role(answers.member)}`);
     }
     answeredAt = Date.now();

@@ -1,5 +1,5 @@
 // Finds real requests and elections to follow: those that the member keeps, and new ones.
-import {ask, call, encode, reason} from "./api.js";
+import {ask, askBriefly, call, encode, reason} from "./api.js";
 import {fill, h} from "./dom.js";
 import {time} from "./figures.js";
 
@@ -99,7 +99,7 @@ export function requests(about, open, explain) {
     }
     nextList = Date.now() + listMillis;
     /** @type {Kept | null} */
-    const kept = await ask("requests").catch(() => null); // The page says elsewhere that the member does not answer.
+    const kept = await askBriefly("requests").catch(() => null); // The page says elsewhere that the member does not answer.
     if (!kept) {
       return;
     }
