@@ -28,8 +28,8 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
             + " and follow with --dest-unguarded";
 
     static Move of(EtcdClient from, EtcdClient to, Path tempDir, Progress progress) {
-        Side source = new Side("source", from);
-        Side target = new Side("target", to);
+        Side source = new Side("source", from, System::nanoTime);
+        Side target = new Side("target", to, System::nanoTime);
         return new Move(source, target,
                 new UserReader(source, () -> Download.of(source, tempDir, progress)),
                 new UserReader(target, () -> Download.of(target, tempDir, progress)), tempDir,

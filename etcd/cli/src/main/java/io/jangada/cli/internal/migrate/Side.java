@@ -21,40 +21,47 @@ import io.jangada.api.internal.StandbyQuery;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.cli.client.EtcdClient;
 import io.jangada.server.apply.internal.Fences;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The source or the target, with a connection to one of its members. Any thread may make calls; one thread connects. */
+/** The source or the target, with a connection to one of its members. For one thread. */
 final class Side {
     /** As the key and the end of a range: all keys. */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    /** A token lasts five minutes by default (etcd: simpleTokenTTLDefault, DefaultTTL), and a snapshot or a fill can take longer. */
+    private static final Duration LOGIN_AGE_MAX = Duration.ofMinutes(1);
 
     private final String name;
     private final EtcdClient client;
-    /** Null before the first connection. Only the thread that connects writes it. */
-    private volatile @Nullable Member member;
+    private final LongSupplier nanos;
+    /** Null before the first connection. */
+    private @Nullable Member member;
     private boolean isJangada;
     private long knownCompactRevision = 1;
 
-    private record Member(String endpoint, Channel channel, StatusResponse status) {
+    private record Member(String endpoint, Channel channel, StatusResponse status,
+            long loginNanos) {
         boolean leads() {
             return status.getLeader() == status.getHeader().getMemberId();
         }
     }
 
-    Side(String name, EtcdClient client) {
+    Side(String name, EtcdClient client, LongSupplier nanos) {
         this.name = name;
         this.client = client;
+        this.nanos = nanos;
     }
 
     /** The same cluster, for another thread to connect to. */
     Side copy() {
-        return new Side(name, client);
+        return new Side(name, client, nanos);
     }
 
     /** Logs in at the leader or, if the endpoints lack it, at a member that has one. */
@@ -110,7 +117,7 @@ final class Side {
             Channel channel = ClientInterceptors.intercept(plain,
                     new SideInterceptor(name, client.requestTimeoutMillis()));
             return new Member(endpoint, channel, MaintenanceGrpc.newBlockingStub(channel)
-                    .status(StatusRequest.getDefaultInstance()));
+                    .status(StatusRequest.getDefaultInstance()), nanos.getAsLong());
         });
     }
 
@@ -122,11 +129,16 @@ final class Side {
         return name;
     }
 
+    /** The connection for the next calls. Logs in again if the token is old. */
     Channel channel() {
+        if (nanos.getAsLong() - member().loginNanos() > LOGIN_AGE_MAX.toNanos()) {
+            member = ask(member().endpoint()).orElseThrow(() -> Calls
+                    .notYet("the " + name + " does not answer at " + member().endpoint()));
+        }
         return member().channel();
     }
 
-    /** The member's status when the connection began. */
+    /** The member's status at the last log-in. */
     StatusResponse status() {
         return member().status();
     }
