@@ -158,6 +158,8 @@ final class Switch {
             if (!wanted.equals(present)) {
                 throw move.diverged("its revision " + (compared + 1) + " has other events");
             }
+            move.progress().sometimes(
+                    () -> "the target has reached revision " + (compared + 1) + " of " + revision);
         }
     }
 
