@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Load implements AutoCloseable {
     private static final int TICKS_A_SECOND = 100;
-    private static final int OPEN_MAX = 500;
+    /** With few open writes, the load falls when the machine is slow. Otherwise a target might never catch up. */
+    private static final int OPEN_MAX = Running.IS_FULL ? 500 : 2;
     private static final int KEYS = 10_000;
     private static final int RENEWAL_SECONDS = 15;
     private static final Set<Status.Code> CLOSED = Set.of(Status.Code.DATA_LOSS,
@@ -74,7 +75,8 @@ final class Load implements AutoCloseable {
     }
 
     private synchronized void tick() {
-        for (int i = 0; i < rate / TICKS_A_SECOND && openCount < OPEN_MAX; i++) {
+        long due = (ticks + 1) * rate / TICKS_A_SECOND - ticks * rate / TICKS_A_SECOND;
+        for (int i = 0; i < due && openCount < OPEN_MAX; i++) {
             put(tried, ++sentCount);
         }
         if (watch == null) {

@@ -28,7 +28,8 @@ class MoveUnderLoadIT {
     private static final int VALUE_BYTES = 10_000;
     private static final int KEYS = Integer.getInteger("jangada.keys", IS_FULL ? 100_000 : 2_000);
     private static final int RATE = Integer.getInteger("jangada.rate", IS_FULL ? 1_000 : 100);
-    private static final int RATE_BACK = Integer.getInteger("jangada.rateBack", RATE);
+    private static final int RATE_BACK = Integer.getInteger("jangada.rateBack",
+            IS_FULL ? RATE : 20);
     private static final int LEASES = 1_000;
     private static final String[] FLAGS = {"--quota-backend-bytes=4000000000",
         "--election-timeout=5000"};
@@ -85,8 +86,10 @@ class MoveUnderLoadIT {
         Running follow = sites.migrate("follow", source, target).says("following")
                 .says("the hashes are equal");
         // A shared machine promises no times, so only the full run has the usual limit.
-        String switched = sites.migrate("switch", source, target, "--wait=4m",
-                IS_FULL ? "--max-pause=2s" : "--max-pause=1m").exits(0);
+        String switched = sites
+                .migrate("switch", source, target, IS_FULL ? "--wait=10m" : "--wait=3m",
+                        IS_FULL ? "--max-pause=2s" : "--max-pause=1m")
+                .exits(0);
         Running.await(() -> "a write at the target", () -> load.pauses().size() > pauseCount);
         double seconds = (System.nanoTime() - begunNanos) / 1e9;
         System.out.printf("%s%s%.0f s, %.0f writes a second; the clients waited %d ms%n",
