@@ -47,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MoveIT {
     private static final String PATIENT = "--max-pause=1m";
+    /** A member gives up on a request after 5 s and two election timeouts. A large one can take longer than the usual 7 s. */
+    private static final String PATIENT_MEMBER = "--election-timeout=15000";
     private static final long HOUR = 3_600;
 
     @AutoClose
@@ -58,8 +60,8 @@ class MoveIT {
 
     @Test
     void everyKindOfRevisionArrivesAsOneRevisionInBothDirections() throws IOException {
-        Site etcd = sites.etcd(1).withUsers();
-        Site jangada = sites.jangada(1);
+        Site etcd = sites.etcd(1, PATIENT_MEMBER, sites.signedTokens()).withUsers();
+        Site jangada = sites.jangada(1, PATIENT_MEMBER, sites.signedTokens());
         Running follow = sites.migrate("follow", etcd, jangada).says("following");
         writeEveryKind(etcd, jangada, follow, 10);
         refuses(jangada, "this cluster is a standby");
@@ -100,6 +102,7 @@ class MoveIT {
         }
         source.kv().txn(mixed.build());
         source.delete("leased/5", "leased/6"); // More events than a transaction has operations.
+        source.putInOneRevision(4_000);
         source.put("short-lived", lease + 2);
         source.revoke(lease + 2);
         target.awaitEqual(source, follow);
@@ -153,6 +156,29 @@ class MoveIT {
                 .contains("not filled yet");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
                 .contains("a snapshot is filling");
+
+        etcd.delete("large1", "large3");
+        etcd.compact(etcd.put("during the interrupted fill", 0));
+        jangada.members().getFirst().restart("--max-request-bytes=200000");
+        follow.restart();
+        jangada.awaitEqual(etcd, follow.says("the hashes are equal"));
+    }
+
+    @Test
+    void aSnapshotStandsInForTooManyOperationsOrRevisions() throws IOException {
+        Site etcd = sites.etcd(1, PATIENT_MEMBER);
+        Site jangada = sites.jangada(1);
+        try (Running follow = sites.migrate("follow", etcd, jangada).says("following")) {
+            etcd.putInOneRevision(4_001);
+            jangada.awaitEqual(etcd, follow.says("revision 2 needs more than 4000 operations"));
+        }
+
+        etcd.addRevisions(20_001);
+        Running change = sites.migrate("switch", etcd, jangada, PATIENT, "--wait=3m")
+                .says("the target is over 20000 revisions behind");
+        sites.migrate("follow", etcd, jangada).says("the target is 20001 revisions behind");
+
+        assertThat(change.exits(0)).contains("switched at revision 20003");
     }
 
     @Test

@@ -37,9 +37,10 @@ public final class Running implements AutoCloseable {
         process = builder.start();
     }
 
-    /** Kills the process, if it runs, and starts it again. */
-    public void restart() throws IOException {
+    /** Kills the process, if it runs, and starts it again with {@code moreFlags}. */
+    public void restart(String... moreFlags) throws IOException {
         close();
+        builder.command().addAll(List.of(moreFlags));
         startChars += output().length();
         process = builder.start();
     }

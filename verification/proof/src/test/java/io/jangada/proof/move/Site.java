@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.proof.move;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster of etcd or Jangada. Its helpers call the first member as root. */
 public final class Site {
@@ -151,6 +153,28 @@ public final class Site {
                 kv().txn(txn.build());
                 txn.clear();
             }
+        }
+    }
+
+    /** Puts up to 4,096 keys in one revision. A path through nested transactions may have 128 operations. */
+    void putInOneRevision(int count) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int first = 0; first < count; first += 64) {
+            TxnRequest.Builder nested = txn.addSuccessBuilder().getRequestTxnBuilder();
+            IntStream.range(first, Math.min(first + 64, count)).forEach(
+                    i -> nested.addSuccessBuilder().getRequestPutBuilder()
+                            .setKey(bytes("many/" + i)));
+        }
+        kv().txn(txn.build());
+    }
+
+    /** Makes {@code count} revisions, many at a time. */
+    void addRevisions(int count) {
+        PutRequest put = PutRequest.newBuilder().setKey(bytes("often")).build();
+        for (int left = count; left > 0; left -= 200) {
+            Stream.generate(() -> KVGrpc.newFutureStub(asRoot()).put(put))
+                    .limit(Math.min(left, 200))
+                    .toList().forEach(Futures::getUnchecked);
         }
     }
 

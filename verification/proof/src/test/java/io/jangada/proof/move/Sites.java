@@ -58,6 +58,11 @@ public final class Sites implements AutoCloseable {
         return new Site(this, command, size, Files.createTempDirectory(folder, "data"));
     }
 
+    /** The flag for members that sign their tokens. Each change of users or roles outdates such a token. */
+    String signedTokens() {
+        return "--auth-token=jwt,sign-method=HS256,priv-key=" + of("member").keyFile();
+    }
+
     /** Starts {@code jangada migrate verb}, as root with a password unless {@code flags} say otherwise. */
     public Running migrate(String verb, Site source, Site target, String... flags)
             throws IOException {

@@ -37,6 +37,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     /** No watch should begin further behind an etcd than this many revisions. */
     static final long LAG_MAX = 20_000;
     static final int MEMORY_BYTES_MAX = 2 << 20;
+    static final long SPOOL_BYTES_MAX = 4L << 30;
     /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
     private static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
             Integer.MAX_VALUE);
@@ -57,12 +58,12 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     /** All events of one revision, in their order. */
     record Revision(long number, List<Event> events, long bytes) {}
 
-    Changes(String side, long after, Path tempDir) {
+    Changes(String side, long after, Path tempDir, long spoolBytesMax) {
         this.side = side;
         dropped = after;
         received = after;
         try {
-            spool = new Spool(tempDir);
+            spool = new Spool(tempDir, spoolBytesMax);
         } catch (IOException failed) {
             throw CommandFailure.error(
                     "cannot write to --temp-dir " + tempDir + ": " + FileErrors.message(failed));
@@ -71,7 +72,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
 
     /** Watches the revisions that follow {@code revision}. */
     static Changes watch(Side side, long revision, Path tempDir) {
-        Changes changes = new Changes(side.name(), revision, tempDir);
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX);
         WatchGrpc.newStub(side.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .watch(changes)
                 .onNext(WatchRequest.newBuilder().setCreateRequest(

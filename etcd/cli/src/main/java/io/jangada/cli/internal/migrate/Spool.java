@@ -12,13 +12,13 @@ import java.nio.file.StandardOpenOption;
 
 /** A queue of watch responses in a file without a name. Its owner guards it with a lock. */
 final class Spool implements AutoCloseable {
-    private static final long BYTES_MAX = 4L << 30;
-
     private final FileChannel file;
+    private final long bytesMax;
     private long readBytes;
     private long writtenBytes;
 
-    Spool(Path directory) throws IOException {
+    Spool(Path directory, long bytesMax) throws IOException {
+        this.bytesMax = bytesMax;
         file = namelessFile(directory);
     }
 
@@ -35,8 +35,8 @@ final class Spool implements AutoCloseable {
 
     /** If this fails, the earlier responses stay readable. */
     void add(WatchResponse response) throws IOException {
-        if (writtenBytes >= BYTES_MAX) {
-            throw new IOException("they exceed " + GoText.size(BYTES_MAX));
+        if (writtenBytes >= bytesMax) {
+            throw new IOException("they exceed " + GoText.size(bytesMax));
         }
         response.writeDelimitedTo(Channels.newOutputStream(file.position(writtenBytes)));
         writtenBytes = file.position();

@@ -19,7 +19,7 @@ class ChangesTest {
 
     @Test
     void eventsBeyondTheMemoryWaitInAFileAndKeepTheirOrder(@TempDir Path folder) {
-        try (Changes changes = new Changes("source", 0, folder)) {
+        try (Changes changes = new Changes("source", 0, folder, Changes.SPOOL_BYTES_MAX)) {
             LongStream.rangeClosed(1, 10).forEach(
                     revision -> changes.onNext(response(Changes.MEMORY_BYTES_MAX / 2, revision)));
             changes.onCompleted();
@@ -39,8 +39,24 @@ class ChangesTest {
     }
 
     @Test
+    void aFullFileEndsTheWatchAndKeepsItsEvents(@TempDir Path folder) {
+        try (Changes changes = new Changes("source", 0, folder, 2_000)) {
+            changes.onNext(response(Changes.MEMORY_BYTES_MAX, 1));
+            LongStream.rangeClosed(2, 5)
+                    .forEach(revision -> changes.onNext(response(1_000, revision)));
+
+            assertThat(changes.after(1, 100, NOW)).extracting(Revision::number).containsExactly(2L,
+                    3L);
+            assertThat(changes.continues(3)).isFalse();
+            assertThatThrownBy(() -> changes.after(3, 100, NOW))
+                    .hasMessage(
+                            "UNAVAILABLE: cannot keep more events in --temp-dir: they exceed 2.0 kB");
+        }
+    }
+
+    @Test
     void nothingAfterAGapIsHandedOut(@TempDir Path folder) {
-        try (Changes changes = new Changes("source", 4, folder)) {
+        try (Changes changes = new Changes("source", 4, folder, Changes.SPOOL_BYTES_MAX)) {
             changes.onNext(response(1, 5, 5, 6));
             changes.onNext(response(1, 8));
             changes.onNext(response(1, 7));

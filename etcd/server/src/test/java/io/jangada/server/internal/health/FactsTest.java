@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
+import io.jangada.server.apply.internal.Fences;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
 import java.io.IOException;
@@ -197,6 +198,12 @@ class FactsTest {
                         adviceForCorrupt(Observed.NAMES, 1, 2),
                         adviceForCorrupt(Map.of(1L, "m1", 2L, "", 3L, ""), 1)))
                 .allMatch(advice -> advice.contains("Keep all directories"));
+    }
+
+    @Test
+    void fenceOfAMoveIsNotTakenForDamage() {
+        assertThat(adviceForCorrupt(Observed.NAMES, Fences.of(7, 1).getMemberID()))
+                .contains("Run the switch again", "Do not disarm");
     }
 
     private List<String> found(KnownCertificate... all) {
