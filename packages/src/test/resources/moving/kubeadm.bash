@@ -29,6 +29,16 @@ pod() {
   "${@:3}" "${flags[@]}" &>"$1.log" &
 }
 
+start_etcd() {
+  pod etcd 'feature-gates|watch-progress' etcd # Debian's etcd is older than these flags.
+  etcd=$!
+}
+
+stop() {
+  kill -9 "$@"
+  wait "$@" || true
+}
+
 start_api() {
   pod kube-apiserver '^$' kube-apiserver
   api=$!
@@ -44,8 +54,7 @@ phase certs all
 phase kubeconfig super-admin
 phase etcd local
 phase control-plane apiserver
-pod etcd 'feature-gates|watch-progress' etcd # Debian's etcd is older than these flags.
-etcd=$!
+start_etcd
 start_api
 kubectl create configmap early
 
@@ -60,15 +69,28 @@ version=$(kubectl create configmap late -o 'jsonpath={.metadata.resourceVersion}
 objects >before
 switch
 
-step kube-apiserver.yaml
-kill -9 "$etcd" "$api"
-wait "$etcd" "$api" || true
+step s/:2379/
+stop "$etcd" "$api"
 start_api
 objects >after
 kubectl annotate configmap late moved=yes --resource-version="$version"
 
+rm -f back.log
+step --dest-unguarded
+follower=$!
+await grep 'trying again' back.log
+start_etcd
+await grep 'the hashes are equal' back.log
+objects >before-back
+switch_back
+step s/:12379/
+stop "$api"
+start_api
+objects | diff before-back -
+kubectl annotate configmap early back=yes
+
 cat "$(block external:)" >>kubeadm.yaml
-rm $manifests/kube-apiserver.yaml
+rm $manifests/{etcd,kube-apiserver}.yaml
 phase control-plane apiserver
 phase etcd local
 grep -e --etcd-servers $manifests/kube-apiserver.yaml

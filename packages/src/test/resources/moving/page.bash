@@ -26,7 +26,7 @@ await() {
 }
 
 # shellcheck disable=SC2016 # These are words of the page.
-forth='--endpoints $old'
+forth='--endpoints $old' back='--endpoints $new'
 
 check_and_follow() {
   step "check $forth"
@@ -37,5 +37,10 @@ check_and_follow() {
 
 switch() {
   step "switch $forth"
+  wait "$follower"
+}
+
+switch_back() {
+  step "switch $back"
   wait "$follower"
 }

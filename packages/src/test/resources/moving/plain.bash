@@ -30,7 +30,7 @@ switch
 ctl 10.0.1.1 put greeting 3
 
 kill -9 "$etcd"
-step back.log
+step "follow $back"
 follower=$!
 ctl 10.0.1.1 snapshot save snapshot.db
 etcdctl snapshot restore snapshot.db --data-dir=restored --initial-cluster=default=http://10.0.0.1:2380 \
@@ -38,9 +38,7 @@ etcdctl snapshot restore snapshot.db --data-dir=restored --initial-cluster=defau
 ctl 10.0.1.1 put greeting 4
 serve 10.0.0.1 etcd --data-dir=restored
 etcd=$!
-# shellcheck disable=SC2016 # These are words of the page.
-step 'switch --endpoints $new'
-wait "$follower"
+switch_back
 echo "at etcd: $(ctl 10.0.0.1 get greeting -w fields | grep '"Version"')"
 
 kill -9 "$etcd"

@@ -38,6 +38,7 @@ class MovingPageIT {
                 "at Jangada: \"Version\" : 5");
         Files.delete(folder.resolve("follow.log"));
         assertThat(run("kubeadm.bash", folder)).contains("configmap/late annotated",
+                "configmap/early annotated",
                 "--etcd-servers=https://127.0.0.1:12379");
 
         assertThat(folder.resolve("after")).hasSameTextualContentAs(folder.resolve("before"))
