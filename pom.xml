@@ -80,6 +80,9 @@
          Linux knows that option. -->
     <jvm.shortLived>-XX:VMOptionsFile=${root.dir}/config/short-lived.jvm</jvm.shortLived>
     <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
+    <test.jvm.optimized>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4</test.jvm.optimized>
+    <!-- For modules whose thorough tests compute for minutes. -->
+    <test.jvm.computing>-ea "${jvm.shortLived}"</test.jvm.computing>
 
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -691,7 +694,20 @@
         <groups>thorough</groups>
         <excludedGroups/>
         <forkCount>1C</forkCount>
-        <test.jvm>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4</test.jvm>
+        <test.jvm.computing>${test.jvm.optimized}</test.jvm.computing>
+      </properties>
+    </profile>
+    <!-- These runs give figures, so the clients must be fast. -->
+    <profile>
+      <id>full-scale</id>
+      <activation>
+        <property>
+          <name>jangada.scale</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm>${test.jvm.optimized}</test.jvm>
       </properties>
     </profile>
     <!-- Most builds spare themselves the compiler of Kotlin and the jars of Spring. -->

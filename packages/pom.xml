@@ -22,6 +22,8 @@
     <!-- The publisher sets this. The domain "invalid" is reserved for addresses that do not exist (RFC 2606). -->
     <release.maintainer>The Jangada Authors &lt;nobody@jangada.invalid&gt;</release.maintainer>
     <maintainer>${release.maintainer}</maintainer>
+    <!-- Each test has many processes, and two more such modules run beside this one. -->
+    <forkCount>1</forkCount>
   </properties>
   <dependencies>
     <!-- Also makes Maven build the program first. -->

@@ -13,7 +13,7 @@
   <description>Peers: streams, frames and the message codec</description>
   <properties>
     <!-- Without the second compiler, a TLS handshake of the JDK takes seconds. -->
-    <test.jvm>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4</test.jvm>
+    <test.jvm>${test.jvm.optimized}</test.jvm>
   </properties>
   <dependencies>
     <dependency>

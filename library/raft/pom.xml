@@ -11,6 +11,9 @@
   <artifactId>jangada-raft</artifactId>
   <name>Jangada raft</name>
   <description>The deterministic, I/O-free Raft core, RawNode and Node</description>
+  <properties>
+    <test.jvm>${test.jvm.computing}</test.jvm>
+  </properties>
 
   <build>
     <plugins>

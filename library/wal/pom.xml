@@ -11,6 +11,9 @@
   <artifactId>jangada-wal</artifactId>
   <name>Jangada wal</name>
   <description>Write-ahead log and snapshot files over a narrow Disk</description>
+  <properties>
+    <test.jvm>${test.jvm.computing}</test.jvm>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

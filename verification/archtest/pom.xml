@@ -13,8 +13,6 @@
   <description>The laws of the house as tests</description>
   <properties>
     <release.skip>true</release.skip>
-    <!-- Also in the thorough part: these tests run a compiler once or twice, too briefly for the second JIT compiler. -->
-    <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
     <forkCount>1C</forkCount>
     <!-- RecoverySpecTest takes longest, and should not begin last. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>

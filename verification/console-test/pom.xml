@@ -13,6 +13,8 @@
   <description>The web console in a browser</description>
   <properties>
     <release.skip>true</release.skip>
+    <!-- Each test has many processes, and two more such modules run beside this one. -->
+    <forkCount>1</forkCount>
   </properties>
   <dependencies>
     <dependency>

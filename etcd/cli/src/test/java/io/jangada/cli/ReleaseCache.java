@@ -84,6 +84,10 @@ final class ReleaseCache {
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile())
                 .redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("JANGADA_JAVA_OPTS", MemberProcess.JAVA_OPTIONS);
+        // Neither Maven's second JIT compiler nor a long training pays for itself here.
+        builder.environment().merge("MAVEN_OPTS", MemberProcess.JAVA_OPTIONS,
+                (own, brief) -> own + " " + brief);
+        builder.environment().put("JANGADA_PUTS", "100");
         Process process = builder.start();
         try {
             if (!process.waitFor(COMMAND_TIME_MAX.toSeconds(), TimeUnit.SECONDS)) {

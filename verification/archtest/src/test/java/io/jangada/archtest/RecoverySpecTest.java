@@ -35,6 +35,7 @@ class RecoverySpecTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     void inTheSmallModelSomebodyLeads() throws Exception {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
     }

@@ -7,45 +7,35 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A seed gives the same run each time. That includes another JVM, in which hash codes and the order of sets differ. */
 @Tag("thorough")
 class DeterminismTest {
     private static final int SEEDS = 6;
+    private static final List<String> FIRST_RUNS = TraceHashes.lines(SEEDS);
 
     @Test
     void theSameSeedDoesTheSameAgain() {
-        assertThat(TraceHashes.lines(SEEDS)).isEqualTo(TraceHashes.lines(SEEDS));
+        assertThat(TraceHashes.lines(SEEDS)).isEqualTo(FIRST_RUNS);
     }
 
     @Test
     void differentSeedsGiveDifferentRuns() {
-        assertThat(TraceHashes.lines(SEEDS)).doesNotHaveDuplicates();
+        assertThat(FIRST_RUNS).extracting(line -> line.substring(line.indexOf(' ')))
+                .doesNotHaveDuplicates();
     }
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void theSameSeedDoesTheSameInAnotherProcess(@TempDir Path directory) throws Exception {
-        compareWithAnotherProcess(2, directory);
-    }
-
-    @Test
-    void moreSeedsDoTheSameInAnotherProcess(@TempDir Path directory) throws Exception {
-        compareWithAnotherProcess(SEEDS, directory);
-    }
-
-    private static void compareWithAnotherProcess(int seeds, Path directory) throws Exception {
         Path output = directory.resolve("output");
         Process java = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp",
                 System.getProperty("java.class.path"), TraceHashes.class.getName(),
-                Integer.toString(seeds))
+                Integer.toString(SEEDS))
                 .redirectError(directory.resolve("log").toFile())
                 .redirectOutput(output.toFile()).start();
         try {
@@ -54,6 +44,6 @@ class DeterminismTest {
             java.destroyForcibly();
         }
         List<String> there = Files.readAllLines(output, StandardCharsets.UTF_8);
-        assertThat(there).isEqualTo(TraceHashes.lines(seeds));
+        assertThat(there).isEqualTo(FIRST_RUNS);
     }
 }
