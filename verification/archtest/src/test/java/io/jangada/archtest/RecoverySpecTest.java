@@ -35,7 +35,6 @@ class RecoverySpecTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     void inTheSmallModelSomebodyLeads() throws Exception {
         assertThat(check(model("Liveness.cfg"))).contains(HOLDS);
     }
