@@ -21,6 +21,8 @@ public final class Running implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration
             .ofSeconds(Long.getLong("jangada.patience", IS_FULL ? 900 : 240));
+    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(10).toNanos();
+    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
     private final ProcessBuilder builder;
     private final Path log;
@@ -77,7 +79,9 @@ public final class Running implements AutoCloseable {
     /** Asks until {@code condition} holds. A failed call counts as no. */
     public static void await(Supplier<String> what, BooleanSupplier condition) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        for (String failure = ""; true; LockSupport.parkNanos(Duration.ofMillis(10).toNanos())) {
+        String failure = "";
+        while (true) {
+            long askedNanos = System.nanoTime();
             try {
                 if (condition.getAsBoolean()) {
                     return;
@@ -88,6 +92,9 @@ public final class Running implements AutoCloseable {
             if (System.nanoTime() - endNanos > 0) {
                 throw new AssertionError("waited for " + what.get() + failure);
             }
+            // A costly question, such as a hash, would take the processors from the work that it waits for.
+            LockSupport.parkNanos(Math.clamp(10 * (System.nanoTime() - askedNanos),
+                    PAUSE_NANOS_MIN, PAUSE_NANOS_MAX));
         }
     }
 

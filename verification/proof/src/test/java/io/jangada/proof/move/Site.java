@@ -5,6 +5,8 @@ import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.auth.Permission;
 import io.jangada.api.auth.UserAddOptions;
 import io.jangada.api.etcd.AuthEnableRequest;
@@ -20,6 +22,7 @@ import io.jangada.api.etcd.HashKVRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseLeasesRequest;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseStatus;
@@ -35,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -122,18 +126,33 @@ public final class Site {
     /** Adds the users root and app, and enables them. */
     public Site withUsers() {
         for (String name : List.of("root", "app")) {
-            auth().userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD)
-                    .setOptions(UserAddOptions.getDefaultInstance()).build());
-            auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
-            auth().userGrantRole(
-                    AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+            ensure(() -> auth().userAdd(AuthUserAddRequest.newBuilder().setName(name)
+                    .setPassword(PASSWORD).setOptions(UserAddOptions.getDefaultInstance())
+                    .build()));
+            ensure(() -> auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
+            ensure(() -> auth().userGrantRole(
+                    AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build()));
         }
-        auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName("app")
-                .setPerm(Permission.newBuilder().setPermType(Permission.Type.READWRITE).setKey(ALL)
-                        .setRangeEnd(ALL))
-                .build());
-        auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        ensure(() -> auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName("app").setPerm(Permission.newBuilder()
+                        .setPermType(Permission.Type.READWRITE).setKey(ALL).setRangeEnd(ALL))
+                .build()));
+        ensure(() -> auth().authEnable(AuthEnableRequest.getDefaultInstance()));
         return this;
+    }
+
+    /* On a slow machine, an election can take the answer of a change, or the change itself. */
+    private static void ensure(Runnable change) {
+        Running.await(() -> "a change of users", () -> {
+            try {
+                change.run();
+            } catch (StatusRuntimeException failed) {
+                if (!String.valueOf(failed.getMessage()).contains("already exists")) {
+                    throw failed;
+                }
+            }
+            return true;
+        });
     }
 
     /** Puts a key as the user app, and returns the revision. */
@@ -187,6 +206,18 @@ public final class Site {
         lease().leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
     }
 
+    /** Renews the leases from {@code first} to {@code last}, and returns their new TTLs in seconds. */
+    List<Long> renew(long first, long last) throws StatusException, InterruptedException {
+        var stream = LeaseGrpc.newBlockingV2Stub(asRoot()).leaseKeepAlive();
+        List<Long> ttls = new ArrayList<>();
+        for (long id = first; id <= last; id++) {
+            stream.write(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+            ttls.add(Objects.requireNonNull(stream.read()).getTTL());
+        }
+        stream.halfClose();
+        return ttls;
+    }
+
     void revoke(long id) {
         lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
@@ -210,7 +241,7 @@ public final class Site {
     }
 
     /** The distinct hashes of the members at {@code revision}, each with its compact revision. */
-    Set<String> hashes(long revision) {
+    public Set<String> hashes(long revision) {
         return asRoot.stream()
                 .map(channel -> MaintenanceGrpc.newBlockingStub(channel)
                         .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()))

@@ -66,11 +66,16 @@ public final class Sites implements AutoCloseable {
     /** Starts {@code jangada migrate verb}, as root with a password unless {@code flags} say otherwise. */
     public Running migrate(String verb, Site source, Site target, String... flags)
             throws IOException {
+        return migrate(verb, source, target.endpoints(), flags);
+    }
+
+    /** The same, with the endpoints of the target. */
+    Running migrate(String verb, Site source, String target, String... flags) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(JANGADA, "migrate", verb, "--endpoints=" + source.endpoints(),
-                        "--dest-endpoints=" + target.endpoints(), "--user=root:" + Site.PASSWORD,
+                        "--dest-endpoints=" + target, "--user=root:" + Site.PASSWORD,
                         "--temp-dir=" + folder, "--dial-timeout=20s",
-                        "--command-timeout=20s"));
+                        "--command-timeout=1m"));
         for (String side : List.of("--", "--dest-")) {
             command.addAll(List.of(side + "cacert=" + authority.file(),
                     side + "cert=" + of("root").certificateFile(),
