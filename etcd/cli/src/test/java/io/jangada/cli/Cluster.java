@@ -10,17 +10,18 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.network.FreePorts;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A cluster of real processes on free ports of loopback. Used by one thread, except for the members' stubs. */
@@ -29,7 +30,6 @@ final class Cluster implements AutoCloseable {
     static final String STEADY = "--election-timeout=5000";
 
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
-    private static final int START_SECONDS = 120;
 
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
     private final List<DemoMember.Address> addresses;
@@ -62,13 +62,14 @@ final class Cluster implements AutoCloseable {
         return addresses;
     }
 
-    /** Starts all members. If one fails to start, the others are stopped. */
+    /** Starts all members, and waits until they are ready. If one fails to start, the others are stopped. */
     Cluster start() throws IOException {
         boolean started = false;
         try {
             for (MemberProcess member : members) {
                 member.start();
             }
+            members.forEach(member -> member.awaitLogged(LoggedProcess.READY));
             awaitLeaderEverywhere();
             started = true;
             return this;
@@ -126,31 +127,26 @@ final class Cluster implements AutoCloseable {
 
     MemberProcess awaitLeader() {
         var found = new ArrayList<MemberProcess>();
-        await("a leader", START_SECONDS, () -> leader().map(found::add).isPresent());
+        awaitMembers("a leader", () -> leader().map(found::add).isPresent());
         return found.getFirst();
     }
 
     /** Waits until every member knows a leader. */
     void awaitLeaderEverywhere() {
-        try {
-            await("a leader known to all", START_SECONDS, () -> members.stream().allMatch(
-                    member -> member.status().filter(s -> s.getLeader() != 0).isPresent()));
-        } catch (AssertionError late) {
-            throw new AssertionError(members.stream().map(MemberProcess::lastLogged).toList()
-                    .toString(), late);
-        }
+        awaitMembers("a leader known to all", () -> members.stream()
+                .allMatch(member -> member.status().filter(s -> s.getLeader() != 0).isPresent()));
     }
 
     /** Waits until each member has told all others its name. Members answer requests even before that. */
     void awaitReady() {
-        await("all members to be ready", START_SECONDS,
+        awaitMembers("all members to be ready",
                 () -> members.stream().allMatch(MemberProcess::isReady));
         awaitEqualIndex();
     }
 
     /** Waits until all running members have applied the same index. */
     void awaitEqualIndex() {
-        await("equal applied indexes", 60, () -> {
+        awaitMembers("equal applied indexes", () -> {
             List<Optional<StatusResponse>> all = members.stream().map(MemberProcess::status)
                     .toList();
             return all.stream().allMatch(Optional::isPresent)
@@ -159,6 +155,11 @@ final class Cluster implements AutoCloseable {
                     && all.stream().allMatch(s -> s.orElseThrow().getRaftAppliedIndex() >= s
                             .orElseThrow().getRaftIndex());
         });
+    }
+
+    private void awaitMembers(String what, BooleanSupplier condition) {
+        Polling.until(() -> what + ": " + members.stream().map(MemberProcess::lastLogged).toList(),
+                Polling.PATIENCE, condition);
     }
 
     /** Asserts that the members' data are equal: their hashes, and the keys that each one reads. Returns the keys with their values. */
@@ -175,7 +176,7 @@ final class Cluster implements AutoCloseable {
 
     static Map<String, String> contents(MemberProcess member) {
         var contents = new HashMap<String, String>();
-        for (KeyValue pair : member.kv(10_000)
+        for (KeyValue pair : member.kv(60_000)
                 .range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setSerializable(true)
                         .build())
                 .getKvsList()) {
@@ -186,12 +187,7 @@ final class Cluster implements AutoCloseable {
 
     /** Checks repeatedly until {@code condition} holds. Fails after {@code seconds}. */
     static void await(String what, int seconds, BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - end).as("waited %s s for %s", seconds, what)
-                    .isNegative();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        Polling.until(() -> what, Duration.ofSeconds(seconds), condition);
     }
 
     @Override

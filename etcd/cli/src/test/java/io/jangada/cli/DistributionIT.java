@@ -5,36 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.io.BufferedReader;
+import io.jangada.network.LoggedProcess;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the distribution's {@code bin/etcd} with an almost empty environment, as supervisors and test suites run it. */
-@Timeout(120)
 class DistributionIT {
-    private final List<Process> started = new ArrayList<>();
+    private final List<LoggedProcess> started = new ArrayList<>();
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
     @AfterEach
     void killWhatIsLeft() {
-        started.forEach(Process::destroyForcibly);
+        started.forEach(LoggedProcess::close);
     }
 
     private static Path etcd() {
@@ -45,37 +39,31 @@ class DistributionIT {
     @ParameterizedTest
     @ValueSource(strings = {"PATH=/usr/bin:/bin", "NOTHING=1"})
     void firstLineOfTheVersionIsThatOfEtcd(String variable) throws Exception {
-        Process process = start(etcd(), Map.of(variable.split("=", 2)[0],
-                variable.split("=", 2)[1]), "--version");
-        List<String> lines = lines(process).lines().toList();
-        assertThat(process.waitFor()).as("%s", lines).isZero();
+        String[] pair = variable.split("=", 2);
+        List<String> lines = start(etcd(), Map.of(pair[0], pair[1]), "--version").exits(0).lines()
+                .toList();
         assertThat(lines.getFirst()).matches("etcd Version: 3\\.7\\.\\d+");
         assertThat(lines.subList(1, lines.size())).allMatch(line -> line.contains(": "));
     }
 
     @Test
     void unknownFlagExitsWithTwoAndUnknownSubcommandWithOne() throws Exception {
-        assertThat(start(etcd(), Map.of(), "--nope").waitFor()).isEqualTo(2);
-        assertThat(start(etcd(), Map.of(), "gateway", "start").waitFor()).isEqualTo(1);
+        assertThat(start(etcd(), Map.of(), "--nope").awaitExit()).isEqualTo(2);
+        assertThat(start(etcd(), Map.of(), "gateway", "start").awaitExit()).isEqualTo(1);
     }
 
     @Tag("thorough")
     @Test
     void memberServesUntilItIsStopped() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("etcd"), etcd());
-        Process process = start(link, Map.of("ETCD_DATA_DIR", folder.resolve("data").toString(),
-                "JANGADA_JAVA_OPTS", "-XX:MaxRAM=768m -XX:ActiveProcessorCount=8"),
+        LoggedProcess member = start(link,
+                Map.of("ETCD_DATA_DIR", folder.resolve("data").toString(),
+                        "JANGADA_JAVA_OPTS",
+                        LoggedProcess.JAVA_OPTIONS + " -XX:MaxRAM=768m -XX:ActiveProcessorCount=8"),
                 "-listen-client-urls", "http://127.0.0.1:0", "-advertise-client-urls",
                 "http://127.0.0.1:1", "-listen-peer-urls=http://127.0.0.1:0",
                 "--unsafe-no-fsync", "--warning-apply-duration=1h");
-        var out = new BufferedReader(
-                new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        List<JsonObject> log = new ArrayList<>();
-        do {
-            log.add(JsonParser.parseString(Objects.requireNonNull(out.readLine(), "it ended"))
-                    .getAsJsonObject());
-        } while (!log.getLast().get("msg").getAsString()
-                .contains("ready to serve client requests"));
+        Process process = member.says(LoggedProcess.READY).process();
         assertThat(process.info().command()).as("the process that was started is the server itself")
                 .hasValueSatisfying(command -> assertThat(command).endsWith("/java"));
         Path onLinux = Path.of("/proc/" + process.pid());
@@ -85,12 +73,11 @@ class DistributionIT {
                     .contains("--unsafe-no-fsync").hasSizeLessThan(4096);
         }
 
-        signal(process, "STOP");
-        signal(process, "CONT");
-        signal(process, "TERM");
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).isZero();
-        out.lines().forEach(line -> log.add(JsonParser.parseString(line).getAsJsonObject()));
+        member.signal("STOP");
+        member.signal("CONT");
+        member.signal("TERM");
+        List<JsonObject> log = member.exits(0).lines()
+                .map(line -> JsonParser.parseString(line).getAsJsonObject()).toList();
         assertThat(log).allSatisfy(line -> {
             assertThat(line.get("ts").getAsString())
                     .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z");
@@ -114,11 +101,11 @@ class DistributionIT {
                 "#!/bin/sh\nprintf '<%s>' \"$@\"\nexit 3\n");
         assertThat(proof.toFile().setExecutable(true)).isTrue();
 
-        Process process = start(Path.of(Program.path()), Map.of("PATH", folder + ":/usr/bin:/bin"),
+        LoggedProcess process = start(Path.of(Program.path()),
+                Map.of("PATH", folder + ":/usr/bin:/bin"),
                 command, "a b");
 
-        assertThat(lines(process)).isEqualTo("<" + command + "><a b>");
-        assertThat(process.waitFor()).isEqualTo(3);
+        assertThat(process.exits(3)).isEqualTo("<" + command + "><a b>");
     }
 
     @Tag("thorough")
@@ -137,25 +124,12 @@ class DistributionIT {
                 .doesNotContain("simulation", "checker", "conformance", "proof");
     }
 
-    private Process start(Path program, Map<String, String> environment, String... arguments)
+    private LoggedProcess start(Path program, Map<String, String> environment, String... arguments)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(environment);
-        Process process = builder.start();
+        var process = new LoggedProcess(folder.resolve("log"));
         started.add(process);
-        return process;
-    }
-
-    private static String lines(Process process) throws IOException {
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    private static void signal(Process process, String name)
-            throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start()
-                .waitFor()).isZero();
+        process.environment().clear();
+        process.environment().putAll(environment);
+        return process.start(List.of(program.toString()), List.of(arguments));
     }
 }

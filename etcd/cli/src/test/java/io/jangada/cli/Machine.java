@@ -8,19 +8,17 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.Polling;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One machine of docs/operating.md, which gives that page's commands to a shell. Machine N has member mN and the address 10.0.0.N. Only
@@ -38,16 +36,15 @@ final class Machine implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.0\\.(\\d):(2379|2380)");
     private static final Pattern PLACEHOLDER = Pattern.compile("(?<![\\w$])[A-Z]+(?![\\w=])");
     private static final Pattern PATH = Pattern.compile("(?<![^ :=])/(var|opt)\\b");
-    private static final int WAIT_SECONDS = 180;
 
     private final int number;
     private final Path root;
     private final List<DemoMember.Address> addresses;
     private final ManagedChannel channel;
     private final Map<String, String> placeholders = new HashMap<>();
-    private final Map<String, String> environment = new HashMap<>();
-    private @Nullable Process server;
-    private int starts;
+    private final LoggedProcess server;
+    /** The variables of the server and of all other commands. */
+    private final Map<String, String> environment;
 
     /** Machine {@code number}, from 1, among those with {@code addresses}. It has the programs of this build. */
     Machine(int number, Path folder, List<DemoMember.Address> addresses) throws IOException {
@@ -57,7 +54,8 @@ final class Machine implements AutoCloseable {
         Files.createDirectories(root.resolve("var/lib"));
         Files.createDirectories(root.resolve("opt"));
         channel = Transport.PLAIN.channel().apply(endpoint());
-        environment.put("JANGADA_JAVA_OPTS", MemberProcess.JAVA_OPTIONS);
+        server = new LoggedProcess(root.resolve("server.log"));
+        environment = server.environment();
         environment.put("ETCDCTL_ENDPOINTS", endpoint());
         environment.put("no_proxy", "127.0.0.1");
         // A loaded machine may need longer than the clients' defaults.
@@ -93,14 +91,9 @@ final class Machine implements AutoCloseable {
         return Program.run(environment, shell(localized(command)));
     }
 
-    /** Starts the server with {@code command}, and begins a new log. */
+    /** Starts the server with {@code command}. */
     void start(String command) throws IOException {
-        assertThat(server == null || !server.isAlive()).as("the last server has ended").isTrue();
-        starts++;
-        ProcessBuilder builder = new ProcessBuilder(shell("exec " + localized(command)))
-                .redirectErrorStream(true).redirectOutput(log().toFile());
-        builder.environment().putAll(environment);
-        server = builder.start();
+        server.start(shell("exec " + localized(command)), List.of());
     }
 
     private List<String> shell(String script) {
@@ -123,45 +116,26 @@ final class Machine implements AutoCloseable {
 
     /** Waits until the server has logged {@code text} since its last start. */
     void awaitLogged(String text) {
-        try {
-            Cluster.await(text, WAIT_SECONDS, () -> logged().contains(text) || !server().isAlive());
-        } catch (AssertionError late) {
-            throw new AssertionError(logged(), late);
-        }
-        assertThat(logged()).as("the log of machine %s", number).contains(text);
+        server.says(text);
         channel.resetConnectBackoff();
     }
 
+    /** The server's log since its last start. */
     String logged() {
-        try {
-            return Files.readString(log());
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-    }
-
-    private Path log() {
-        return root.resolve("start" + starts + ".log");
+        return server.output();
     }
 
     /** Stops the server with SIGTERM. */
-    void stop() throws InterruptedException {
-        server().destroy();
-        assertThat(awaitExit()).as(logged()).isZero();
+    void stop() {
+        assertThat(server.stop()).as(this::logged).isZero();
     }
 
-    void kill() throws InterruptedException {
-        server().destroyForcibly();
-        awaitExit();
+    void kill() {
+        server.close();
     }
 
-    int awaitExit() throws InterruptedException {
-        assertThat(server().waitFor(WAIT_SECONDS, TimeUnit.SECONDS)).as(logged()).isTrue();
-        return server().exitValue();
-    }
-
-    private Process server() {
-        return Objects.requireNonNull(server, "no server was started");
+    int awaitExit() {
+        return server.awaitExit();
     }
 
     /** The working directory of the commands. */
@@ -178,13 +152,13 @@ final class Machine implements AutoCloseable {
     }
 
     KVGrpc.KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(WAIT_SECONDS,
-                TimeUnit.SECONDS);
+        return KVGrpc.newBlockingStub(channel).withWaitForReady()
+                .withDeadlineAfter(Polling.PATIENCE);
     }
 
     StatusResponse status() {
         return MaintenanceGrpc.newBlockingStub(channel).withWaitForReady()
-                .withDeadlineAfter(WAIT_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(Polling.PATIENCE)
                 .status(StatusRequest.getDefaultInstance());
     }
 
@@ -201,8 +175,6 @@ final class Machine implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
-        if (server != null) {
-            server.destroyForcibly().onExit().join();
-        }
+        server.close();
     }
 }

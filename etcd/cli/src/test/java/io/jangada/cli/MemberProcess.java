@@ -9,45 +9,56 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.MemberUrls;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** A member that runs as a real process of the built distribution, with a connection to it. */
 final class MemberProcess implements AutoCloseable {
-    /** Turns off the JVM's second compiler. Most tests end before its code would be worth the effort. */
-    static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
+    static final String JAVA_OPTIONS = LoggedProcess.JAVA_OPTIONS;
 
-    private final List<String> command;
-    private final Path log;
-    private final String clientEndpoint;
+    private static final Duration CALL_MAX = Duration.ofMinutes(1);
+
+    private final MemberUrls urls;
+    private final List<MemberUrls> initialCluster;
     private final Path dataDir;
-    private final ManagedChannel channel;
-    private @Nullable Process process;
-    /** The limit on open files; 0 for the limit of this process. */
-    private int openFilesMax;
-
+    private final List<String> options;
     private final Transport transport;
-    private final Map<String, String> environment = new HashMap<>(
-            Map.of("JANGADA_JAVA_OPTS", JAVA_OPTIONS));
+    private final LoggedProcess process;
+    private final ManagedChannel channel;
+    private List<String> wrapper = List.of();
+    private String launcher = Program.path();
+    private boolean isFrozen;
 
-    private MemberProcess(List<String> command, String clientEndpoint, Path dataDir, Path log,
-            Transport transport) {
+    private MemberProcess(MemberUrls urls, List<MemberUrls> initialCluster, Path folder,
+            List<String> options, Transport transport) {
+        this.urls = urls;
+        this.initialCluster = initialCluster;
+        this.options = List.copyOf(options);
         this.transport = transport;
-        this.command = command;
-        this.clientEndpoint = clientEndpoint;
-        this.dataDir = dataDir;
-        this.log = log;
-        channel = transport.channel().apply(clientEndpoint);
+        dataDir = folder.resolve(urls.name());
+        process = new LoggedProcess(folder.resolve(urls.name() + ".log"));
+        channel = transport.channel().apply(urls.endpoint());
+    }
+
+    static MemberProcess of(DemoMember.Address address, List<DemoMember.Address> all, Path folder,
+            List<String> options, Transport transport) {
+        boolean discovers = options.stream().anyMatch(option -> option.startsWith("--discovery-"));
+        return new MemberProcess(urls(address, transport),
+                discovers ? List.of() : all.stream().map(each -> urls(each, transport)).toList(),
+                folder, options, transport);
+    }
+
+    private static MemberUrls urls(DemoMember.Address address, Transport transport) {
+        return new MemberUrls(address.name(), transport.url(address.clientEndpoint()),
+                transport.url(address.peerUrl()));
     }
 
     /** Creates the member's data directory from {@code snapshot} with the given {@code options}, and waits for the result. */
@@ -55,35 +66,9 @@ final class MemberProcess implements AutoCloseable {
             throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(
                 List.of("snapshot", "restore", snapshot.toString()));
-        for (String flag : List.of("--name", "--data-dir", "--initial-cluster",
-                "--initial-advertise-peer-urls")) {
-            arguments.addAll(List.of(flag, command.get(command.indexOf(flag) + 1)));
-        }
+        arguments.addAll(urls.restoreFlags(dataDir, initialCluster));
         arguments.addAll(List.of(options));
         return Program.here(arguments.toArray(new String[0]));
-    }
-
-    static MemberProcess of(DemoMember.Address address, List<DemoMember.Address> all, Path folder,
-            List<String> options, Transport transport) {
-        String clientEndpoint = address.clientEndpoint();
-        Path dataDir = folder.resolve(address.name());
-        String cluster = String.join(",",
-                all.stream().map(each -> each.name() + "=" + transport.url(each.peerUrl()))
-                        .toList());
-        List<String> command = new ArrayList<>(
-                List.of(Program.path(), "server", "--name", address.name(),
-                        "--data-dir", dataDir.toString(),
-                        "--listen-client-urls", transport.url(clientEndpoint),
-                        "--advertise-client-urls", transport.url(clientEndpoint),
-                        "--listen-peer-urls", transport.url(address.peerUrl()),
-                        "--initial-advertise-peer-urls", transport.url(address.peerUrl())));
-        if (options.stream().noneMatch(option -> option.startsWith("--discovery-"))) {
-            command.addAll(List.of("--initial-cluster", cluster));
-        }
-        command.addAll(options);
-        command.addAll(transport.options());
-        return new MemberProcess(command, clientEndpoint, dataDir,
-                folder.resolve(address.name() + ".log"), transport);
     }
 
     /**
@@ -92,106 +77,90 @@ final class MemberProcess implements AutoCloseable {
      */
     MemberProcess copy(DemoMember.Address elsewhere, Path folder) throws IOException {
         assertThat(isAlive()).isFalse();
-        Path copied = folder.resolve(dataDir.getFileName());
         try (var files = Files.walk(dataDir)) {
             for (Path file : files.toList()) {
-                Files.copy(file, copied.resolve(dataDir.relativize(file)));
+                Files.copy(file, folder.resolve(urls.name()).resolve(dataDir.relativize(file)));
             }
         }
-        List<String> other = new ArrayList<>(command);
-        set(other, "--data-dir", copied.toString());
-        set(other, "--listen-client-urls", transport.url(elsewhere.clientEndpoint()));
-        set(other, "--advertise-client-urls", transport.url(elsewhere.clientEndpoint()));
-        set(other, "--listen-peer-urls", transport.url(elsewhere.peerUrl()));
-        return new MemberProcess(other, elsewhere.clientEndpoint(), copied,
-                folder.resolve(dataDir.getFileName() + ".log"), transport);
-    }
-
-    private static void set(List<String> command, String flag, String value) {
-        command.set(command.indexOf(flag) + 1, value);
+        MemberUrls other = urls(elsewhere, transport);
+        List<String> flags = new ArrayList<>(options);
+        flags.add("--initial-advertise-peer-urls=" + urls.peerUrl());
+        return new MemberProcess(new MemberUrls(urls.name(), other.clientUrl(), other.peerUrl()),
+                initialCluster, folder, flags, transport);
     }
 
     /** Uses {@code launcher}, the {@code bin/jangada} of a distribution, for all further starts. */
     void launcher(Path launcher) {
-        command.set(0, launcher.toString());
+        this.launcher = launcher.toString();
+    }
+
+    /** Puts {@code command} before the launcher for all further starts. The launcher must replace that command's process. */
+    void wrapper(String... command) {
+        wrapper = List.of(command);
     }
 
     /** Sets the environment variable {@code name} for all further starts. */
     void environment(String name, String value) {
-        environment.put(name, value);
+        process.environment().put(name, value);
     }
 
     /** Limits the open files and sockets to {@code count} for all further starts. */
     void openFilesMax(int count) {
-        openFilesMax = count;
+        wrapper("sh", "-c", "ulimit -n " + count + "; exec \"$@\"", "sh");
     }
 
     void start() throws IOException {
-        assertThat(isAlive()).isFalse();
-        List<String> limited = new ArrayList<>(command);
-        if (openFilesMax > 0) {
-            limited.addAll(0, List.of("sh", "-c", "ulimit -n " + openFilesMax + "; exec \"$@\"",
-                    "sh"));
-        }
-        ProcessBuilder builder = new ProcessBuilder(limited).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().putAll(environment);
-        process = builder.start();
+        List<String> program = new ArrayList<>(wrapper);
+        program.addAll(List.of(launcher, "server"));
+        List<String> flags = urls.flags(dataDir, initialCluster);
+        flags.addAll(options);
+        flags.addAll(transport.options());
+        process.start(program, flags);
+        isFrozen = false;
         // The new process has the old address. Without this, the channel would wait for its back-off.
         channel.resetConnectBackoff();
     }
 
     boolean isAlive() {
-        return process != null && process.isAlive();
+        return process.isAlive();
     }
 
     /** Kills the process with SIGKILL, and waits until it has ended. */
     void kill() throws InterruptedException {
-        running().destroyForcibly();
-        awaitExit();
+        process.close();
     }
 
     /** Stops the process with SIGTERM, and waits until it has ended. Returns the exit code. */
     int stop() throws InterruptedException {
-        running().destroy();
-        return awaitExit();
+        return process.stop();
     }
 
     /** Waits until the process has ended. Returns the exit code. */
     int awaitExit() throws InterruptedException {
-        assertThat(running().waitFor(60, TimeUnit.SECONDS)).as("ends within 60 s").isTrue();
-        return running().exitValue();
+        return process.awaitExit();
     }
 
     /** Waits until the process has ended, but no longer than {@code span}. */
     boolean endsWithin(Duration span) throws InterruptedException {
-        return running().waitFor(span.toNanos(), TimeUnit.NANOSECONDS);
+        return process.process().waitFor(span.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(running().pid())).start()
-                .waitFor()).isZero();
+        process.signal(name);
+        isFrozen = name.equals("STOP") || (isFrozen && !name.equals("CONT"));
     }
 
-    private Process running() {
-        if (process == null) {
-            throw new IllegalStateException("not started: " + clientEndpoint);
-        }
-        return process;
-    }
-
-    /** The process ID. */
     long pid() {
-        return running().pid();
+        return process.process().pid();
     }
 
     String clientEndpoint() {
-        return clientEndpoint;
+        return urls.endpoint();
     }
 
     /** The URL for the other members. */
     String peerUrl() {
-        return command.get(command.indexOf("--listen-peer-urls") + 1);
+        return urls.peerUrl();
     }
 
     Path dataDir() {
@@ -199,32 +168,32 @@ final class MemberProcess implements AutoCloseable {
     }
 
     String logged() {
-        try {
-            return Files.exists(log) ? Files.readString(log) : "";
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return process.logged();
+    }
+
+    /** Waits until the member has logged {@code words} since its last start. Fails at once if it ends without them. */
+    void awaitLogged(String words) {
+        process.says(words);
     }
 
     /** Whether the member has ever logged that it is ready. */
     boolean isReady() {
-        return logged().contains("ready to serve client requests");
+        return logged().contains(LoggedProcess.READY);
     }
 
     /** The last lines of the member's log, for the text of a failure. */
     String lastLogged() {
-        List<String> lines = logged().lines().toList();
-        return clientEndpoint + (isAlive() ? " runs" : " has ended") + ":\n" + String.join("\n",
-                lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+        return process.lastLogged();
     }
 
-    /** The member's status; empty if it does not answer within a second. */
+    /** The member's status; empty if the member is frozen or does not serve. Waits for a member that is only slow. */
     Optional<StatusResponse> status() {
         try {
-            return Optional.of(
-                    MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.SECONDS)
-                            .status(StatusRequest.getDefaultInstance()));
+            return isFrozen
+                    ? Optional.empty()
+                    : Optional.of(maintenance().status(StatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException ignored) {
+            channel.resetConnectBackoff(); // Else the next calls would fail for seconds, even if the member serves.
             return Optional.empty();
         }
     }
@@ -252,14 +221,12 @@ final class MemberProcess implements AutoCloseable {
     }
 
     MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_MAX);
     }
 
     @Override
     public void close() {
         channel.shutdownNow();
-        if (process != null) {
-            process.destroyForcibly();
-        }
+        process.close();
     }
 }

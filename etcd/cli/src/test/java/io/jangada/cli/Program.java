@@ -2,10 +2,13 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.Polling;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,36 +17,37 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 
 /** Runs programs to their end: the built distribution and etcdctl. */
-final class Program {
+public final class Program {
     /**
      * The result of a program.
      *
      * @param exitCode its exit code
      * @param output its standard output and standard error, in the order of their arrival
      */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
     /** etcdctl with long timeouts. By default, it has only 2 s to connect and to log in a user. */
     static final List<String> ETCDCTL = List.of("etcdctl", "--command-timeout=60s",
             "--dial-timeout=60s");
-    /** After this time, a program is killed. */
-    private static final int MINUTES_MAX = 5;
 
     private Program() {}
 
     /** The launcher of the distribution from this build. */
-    static String path() {
+    public static String path() {
         return Path.of(System.getProperty("jangada.dist", "target/dist"), "bin", "jangada")
                 .toAbsolutePath().toString();
     }
 
     static Result jangada(String... arguments) {
-        return run(Map.of(), command(List.of(path()), arguments));
+        return run(Map.of("JANGADA_JAVA_OPTS", LoggedProcess.JAVA_OPTIONS),
+                command(List.of(path()), arguments));
     }
 
     /** Runs a command in this JVM, which is faster. Only for commands that end on their own, and one at a time. */
@@ -110,7 +114,8 @@ final class Program {
         return all;
     }
 
-    static Result run(Map<String, String> environment, List<String> command) {
+    /** Runs {@code command} with more variables. Fails if the program hangs. */
+    public static Result run(Map<String, String> environment, List<String> command) {
         return run(environment, command, "");
     }
 
@@ -118,17 +123,31 @@ final class Program {
             String input) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
+        var output = new ByteArrayOutputStream();
         try {
             Process process = builder.start();
-            CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES)
-                    .execute(process::destroyForcibly);
-            process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
-            process.getOutputStream().close();
-            String output = new String(process.getInputStream().readAllBytes(),
-                    StandardCharsets.UTF_8);
-            return new Result(process.waitFor(), output);
-        } catch (IOException | InterruptedException failed) {
-            throw new IllegalStateException("not run: " + command, failed);
+            // A read cannot be interrupted, and a child of the program may keep the pipe open.
+            var exitCode = new FutureTask<>(() -> {
+                try (OutputStream in = process.getOutputStream()) {
+                    in.write(input.getBytes(StandardCharsets.UTF_8));
+                }
+                process.getInputStream().transferTo(output);
+                return process.waitFor();
+            });
+            Thread.ofPlatform().daemon().start(exitCode);
+            try {
+                return new Result(exitCode.get(Polling.PATIENCE.toSeconds(), TimeUnit.SECONDS),
+                        output.toString(StandardCharsets.UTF_8));
+            } finally {
+                if (process.isAlive()) {
+                    process.descendants().forEach(ProcessHandle::destroyForcibly);
+                    process.destroyForcibly();
+                }
+            }
+        } catch (IOException | InterruptedException | ExecutionException
+                | TimeoutException failed) {
+            throw new IllegalStateException("not run to its end: " + command + "\n"
+                    + output.toString(StandardCharsets.UTF_8), failed);
         }
     }
 }

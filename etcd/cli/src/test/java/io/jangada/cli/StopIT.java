@@ -4,8 +4,12 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.jangada.api.etcd.PutRequest;
-import java.io.BufferedReader;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +20,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member stops gracefully, in the promised time, and exits with 0. */
@@ -100,30 +103,31 @@ class StopIT {
     }
 
     @Test
-    @Timeout(120)
-    void longRunningCommandsContinueAtAnotherMember() throws Exception {
+    void longRunningCommandsContinueAtAnotherMember(@TempDir Path folder) throws Exception {
         MemberProcess asked = cluster.members().getFirst();
-        String granted = Program.here("lease", "grant", "15", "--endpoints", cluster.endpoints())
-                .output();
-        Process renewals = begin("lease", "keep-alive", granted.split(" ", -1)[1]);
-        Process watch = begin("watch", "lasting", "--rev=1");
-        try (BufferedReader events = watch.inputReader();
-                BufferedReader renewed = renewals.inputReader()) {
-            put("lasting", "first");
-            assertThat(next(events, 3)).containsExactly("PUT", "lasting", "first");
-            assertThat(next(renewed, 1)).allMatch(line -> line.endsWith("TTL(15)"));
+        List<String> client = List.of(Program.path(), "--endpoints=" + cluster.endpoints(),
+                "--dial-timeout=60s", "--command-timeout=60s");
+        try (var watch = new LoggedProcess(folder.resolve("watch"));
+                var renewals = new LoggedProcess(folder.resolve("renewals"))) {
+            watch.start(client, List.of("watch", "lasting", "--rev=1"));
+            put("first", 0);
+            watch.says("first");
+            long lease = LeaseGrpc.newBlockingStub(asked.channel())
+                    .withDeadlineAfter(Polling.PATIENCE)
+                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(15).build()).getID();
+            renewals.start(client, List.of("lease", "keep-alive", Long.toHexString(lease)))
+                    .says("TTL(15)\n");
 
             assertStopsInTime(asked);
-            cluster.awaitLeader();
-            put("lasting", "second");
-            assertThat(next(events, 3)).containsExactly("PUT", "lasting", "second");
-            assertThat(next(renewed, 1)).as("the next renewal, after 5 s")
-                    .allMatch(line -> line.endsWith("TTL(15)"));
-        } finally {
-            watch.destroy();
-            renewals.destroy();
+            String before = renewals.output();
+            put("second", 1);
+            asked.start();
+
+            assertThat(watch.says("second\n").output().lines()).containsExactly("PUT", "lasting",
+                    "first", "PUT", "lasting", "second");
+            Cluster.await("the next renewal", 120, () -> !renewals.output().equals(before));
+            assertThat(renewals.output().lines()).allMatch(line -> line.endsWith("TTL(15)"));
         }
-        asked.start();
         cluster.awaitLeaderEverywhere();
     }
 
@@ -145,24 +149,19 @@ class StopIT {
         }
     }
 
-    private Process begin(String... command) throws IOException {
-        var words = new ArrayList<>(List.of(Program.path()));
-        words.addAll(List.of(command));
-        words.addAll(List.of("--endpoints", cluster.endpoints()));
-        return new ProcessBuilder(words).redirectErrorStream(true).start();
-    }
-
-    private void put(String key, String value) {
-        cluster.members().getLast().kv(10_000)
-                .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFromUtf8(value)).build());
-    }
-
-    private static List<String> next(BufferedReader lines, int count) throws IOException {
-        var next = new ArrayList<String>();
-        for (int i = 0; i < count; i++) {
-            next.add(String.valueOf(lines.readLine()));
-        }
-        return next;
+    /** Changes the key "lasting" exactly once, even if an election loses an answer. */
+    private void put(String value, long formerVersion) {
+        ByteString key = ByteString.copyFromUtf8("lasting");
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder().setKey(key).setVersion(formerVersion);
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(key)
+                .setValue(ByteString.copyFromUtf8(value));
+        Cluster.await("an answer to the put", 120, () -> {
+            try {
+                return cluster.members().getLast().kv(60_000).txn(txn.build()).hasHeader();
+            } catch (StatusRuntimeException ignored) {
+                return false;
+            }
+        });
     }
 }

@@ -3,11 +3,11 @@ package io.jangada.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.jangada.cli.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +23,7 @@ record Counterpart(Path program, String version) {
     private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)\\.");
 
     /** The program that {@code -Djangada.etcd} names, or else the first etcd 3.4 or 3.7 on the PATH. */
-    static Optional<Counterpart> find() throws IOException {
+    static Optional<Counterpart> find() {
         String named = System.getProperty("jangada.etcd", "");
         if (!named.isEmpty()) {
             Optional<Counterpart> given = at(Path.of(named));
@@ -42,13 +42,12 @@ record Counterpart(Path program, String version) {
         return Optional.empty();
     }
 
-    private static Optional<Counterpart> at(Path program) throws IOException {
+    private static Optional<Counterpart> at(Path program) {
         if (!Files.isRegularFile(program) || !Files.isExecutable(program)) {
             return Optional.empty();
         }
-        Process process = new ProcessBuilder(program.toString(), "--version").start();
         return of(program,
-                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+                Program.run(Map.of(), List.of(program.toString(), "--version")).output());
     }
 
     /** Reads the output of {@code --version}. Jangada's own {@code etcd} prints 3.7 too, but a comparison with it would prove nothing. */

@@ -3,6 +3,7 @@ package io.jangada.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.cli.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -25,9 +26,9 @@ class DifferentialIT {
         long seed = Long.getLong("jangada.seed", 1);
         System.out.println("differential test with etcd " + etcd.version() + ": -Djangada.seed="
                 + seed + " -Djangada.requests=" + REQUESTS);
-        Path jangada = Path.of(System.getProperty("jangada.dist", "target/dist"), "bin", "etcd");
-        try (Server one = Server.start(etcd.program(), folder.resolve("etcd"));
-                Server other = Server.start(jangada.toAbsolutePath(), folder.resolve("jangada"))) {
+        Path jangada = Path.of(Program.path()).resolveSibling("etcd");
+        try (Server one = new Server(etcd.program(), folder.resolve("etcd"));
+                Server other = new Server(jangada, folder.resolve("jangada"))) {
             Duel duel = new Duel(etcd, one, other);
             Workload workload = new Workload(duel, seed);
             int events = workload.open(REQUESTS * 4 / 5);
