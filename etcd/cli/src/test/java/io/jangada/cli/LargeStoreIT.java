@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,12 +144,14 @@ class LargeStoreIT {
                 txn(scaled, TxnRequest.newBuilder().addCompare(allExist).addSuccess(put)));
     }
 
-    private static Map<String, String> outcomes(Map<String, CompletableFuture<String>> calls) {
+    private static Map<String, String> outcomes(Map<String, CompletableFuture<String>> calls)
+            throws InterruptedException, ExecutionException {
         Map<String, String> outcomes = new LinkedHashMap<>();
-        calls.forEach((what, call) -> {
-            outcomes.put(what, call.join());
-            System.out.println("large store: " + what + ": " + call.join());
-        });
+        for (var call : calls.entrySet()) {
+            String outcome = call.getValue().get(); // Unlike join, it ends at the test's time limit.
+            outcomes.put(call.getKey(), outcome);
+            System.out.println("large store: " + call.getKey() + ": " + outcome);
+        }
         return outcomes;
     }
 

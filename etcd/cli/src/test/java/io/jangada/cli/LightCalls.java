@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 
-/** The calls of a {@link LightClient}, which run in their own process: a put, a linearizable get of the same key, and a pause. */
+/** The calls of a {@link LightClient}: a put, a linearizable get of the same key, and a pause. */
 final class LightCalls {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Scale.PRESENT.of(20, 2));
     private static final int KEYS = 1_000;
 
     private final KVGrpc.KVBlockingStub kv;
     private long number;
 
-    private LightCalls(ManagedChannel channel) {
+    LightCalls(ManagedChannel channel) {
         this.kv = KVGrpc.newBlockingStub(channel);
     }
 
@@ -47,7 +47,8 @@ final class LightCalls {
         return read >= 0;
     }
 
-    private LightClient.Latencies until(Future<?> over) {
+    /** Calls at least once, and until {@code over} is done. */
+    LightClient.Latencies until(Future<?> over) {
         LongStream.Builder puts = LongStream.builder();
         LongStream.Builder gets = LongStream.builder();
         do {

@@ -75,7 +75,7 @@ final class LightClient implements AutoCloseable {
         try {
             process = new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m",
-                    "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
+                    "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djangada.scale=full", "-cp",
                     System.getProperty("java.class.path"), LightCalls.class.getName(), endpoint)
                     .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         } catch (IOException e) {

@@ -3,8 +3,8 @@ package io.jangada.cli;
 
 /** The size of the scale tests: small enough for each build, or, with {@code -Djangada.scale=full}, the guaranteed size. */
 enum Scale {
-    /** The size for each build. The heap is smaller in proportion. */
-    SMALL("-Xms64m -Xmn48m -Xmx128m"),
+    /** The size for each build. The heap is smaller in proportion. The latencies say little, since the test saves processor time. */
+    SMALL(MemberProcess.JAVA_OPTIONS + " -Xms64m -Xmn48m -Xmx128m"),
     /** The size that a member with 512 MiB of heap must support. */
     FULL("-Xmx512m");
 
@@ -17,7 +17,7 @@ enum Scale {
         this.javaOptions = javaOptions;
     }
 
-    /** The JVM options that set the member's heap. */
+    /** The options for the member's JVM. */
     String javaOptions() {
         return javaOptions;
     }

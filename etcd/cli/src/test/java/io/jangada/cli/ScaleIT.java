@@ -228,7 +228,7 @@ class ScaleIT {
     }
 
     private static long revision(ScaledMember scaled) {
-        return scaled.member().kv(10_000).put(
+        return scaled.member().kv(60_000).put(
                 PutRequest.newBuilder().setKey(bytes("revision")).build()).getHeader()
                 .getRevision();
     }

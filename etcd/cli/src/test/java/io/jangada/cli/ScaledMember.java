@@ -12,6 +12,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
+import io.jangada.network.Polling;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -29,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -44,24 +46,30 @@ final class ScaledMember implements AutoCloseable {
 
     private final Cluster cluster;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
-            new LowPriority("load-loop"), NioIoHandler.newFactory());
+            loadThreads("load-loop"), NioIoHandler.newFactory());
     private final List<Runnable> clients = new ArrayList<>();
     private final ExecutorService loading = Executors
-            .newSingleThreadExecutor(new LowPriority("load"));
+            .newSingleThreadExecutor(loadThreads("load"));
     private final ExecutorService measuring = Executors.newSingleThreadExecutor();
-    private final LightClient light;
+    private @Nullable LightClient lightClient;
     private LightClient.@Nullable Latencies measuredAlone;
     private LightClient.@Nullable Latencies measuredEmpty;
 
     private ScaledMember(Cluster cluster) {
         this.cluster = cluster;
-        this.light = new LightClient(member().clientEndpoint());
     }
 
     static ScaledMember start(Path folder, String... options) throws IOException {
         Cluster cluster = new Cluster(1, folder, options);
         cluster.members().getFirst().environment("JANGADA_JAVA_OPTS", javaOptions());
         return new ScaledMember(cluster.start());
+    }
+
+    /* Other work on the machine would starve threads of low priority, so only a measurement uses them. */
+    private static ThreadFactory loadThreads(String name) {
+        return Scale.PRESENT == Scale.FULL
+                ? new LowPriority(name)
+                : Thread.ofPlatform().name(name).daemon().factory();
     }
 
     private static String javaOptions() {
@@ -71,8 +79,10 @@ final class ScaledMember implements AutoCloseable {
     /** Adds a learner with the same heap, and starts it. It catches up in the background. */
     MemberProcess addLearner() throws IOException {
         DemoMember.Address address = Cluster.freeAddress("learner");
-        ClusterGrpc.newBlockingStub(channel()).memberAdd(MemberAddRequest.newBuilder()
-                .addPeerURLs(Transport.PLAIN.url(address.peerUrl())).setIsLearner(true).build());
+        ClusterGrpc.newBlockingStub(channel()).withDeadlineAfter(Polling.PATIENCE)
+                .memberAdd(MemberAddRequest.newBuilder()
+                        .addPeerURLs(Transport.PLAIN.url(address.peerUrl())).setIsLearner(true)
+                        .build());
         return cluster.join(address, javaOptions());
     }
 
@@ -111,21 +121,20 @@ final class ScaledMember implements AutoCloseable {
      */
     void beside(String what) throws Exception {
         LightClient.Latencies empty = Objects.requireNonNull(measuredEmpty, "underLoad is first");
-        light.until(over(Duration.ofSeconds(Scale.PRESENT.of(0, 1))));
-        LightClient.Latencies present = light
-                .until(over(Duration.ofSeconds(Scale.PRESENT.of(0, 10))));
+        light(over(Duration.ofSeconds(Scale.PRESENT.of(0, 1))));
+        LightClient.Latencies present = light(over(Duration.ofSeconds(Scale.PRESENT.of(0, 10))));
         System.out.println("scale: beside " + what + " " + empty.beside(present) + "; " + memory());
     }
 
     /**
-     * Runs {@code load} with low priority, and prints the latencies of a light client during the load.
+     * Runs {@code load}, with low priority at full size, and prints the latencies of a light client during the load.
      *
      * @return the result of {@code load}
      */
     <T> T underLoad(String what, Callable<T> load) throws Exception {
         LightClient.Latencies alone = alone();
         CompletableFuture<Void> over = new CompletableFuture<>();
-        Future<LightClient.Latencies> loaded = measuring.submit(() -> light.until(over));
+        Future<LightClient.Latencies> loaded = measuring.submit(() -> light(over));
         long begin = System.nanoTime();
         T result;
         try {
@@ -135,7 +144,7 @@ final class ScaledMember implements AutoCloseable {
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         System.out.println("scale: " + what + " in " + millis + " ms; " + alone.beside(
-                loaded.get(60, TimeUnit.SECONDS)) + "; " + memory());
+                loaded.get()) + "; " + memory());
         return result;
     }
 
@@ -143,14 +152,25 @@ final class ScaledMember implements AutoCloseable {
     private LightClient.Latencies alone() {
         LightClient.Latencies known = measuredAlone;
         if (known == null || Scale.PRESENT == Scale.FULL) {
-            light.until(over(Duration.ofSeconds(Scale.PRESENT.of(0, 20)))); // Warms up.
-            known = light.until(over(Duration.ofSeconds(Scale.PRESENT.of(0, 10))));
+            light(over(Duration.ofSeconds(Scale.PRESENT.of(0, 20)))); // Warms up.
+            known = light(over(Duration.ofSeconds(Scale.PRESENT.of(0, 10))));
             measuredAlone = known;
             if (measuredEmpty == null) {
                 measuredEmpty = known;
             }
         }
         return known;
+    }
+
+    /* Only a measurement is worth another JVM. The test's thread makes the first call. */
+    private LightClient.Latencies light(CompletableFuture<?> over) {
+        if (Scale.PRESENT == Scale.SMALL) {
+            return new LightCalls(member().channel()).until(over);
+        }
+        if (lightClient == null) {
+            lightClient = new LightClient(member().clientEndpoint());
+        }
+        return lightClient.until(over);
     }
 
     private static CompletableFuture<Void> over(Duration time) {
@@ -223,7 +243,9 @@ final class ScaledMember implements AutoCloseable {
     @Override
     public void close() {
         clients.forEach(Runnable::run);
-        light.close();
+        if (lightClient != null) {
+            lightClient.close();
+        }
         loading.shutdownNow();
         measuring.shutdownNow();
         cluster.close();
