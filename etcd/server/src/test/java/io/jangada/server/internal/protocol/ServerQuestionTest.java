@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The questions for traces and the console; {@code LeaderQuestionTest} has those for the leader. The jar of release 33288d1e has encoded
- * the bytes of the kinds that it knows.
+ * the bytes of the kinds that it knows, and release 11432c9b has the others.
  */
 class ServerQuestionTest {
     private static final Map<String, ServerQuestion> QUESTIONS = Map.of(

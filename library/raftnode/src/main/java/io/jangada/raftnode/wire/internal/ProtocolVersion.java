@@ -10,6 +10,6 @@ public enum ProtocolVersion {
     V1,
     /** Release 33288d1e. */
     V2,
-    /** The release after 33288d1e. */
+    /** Release 11432c9b. */
     V3
 }

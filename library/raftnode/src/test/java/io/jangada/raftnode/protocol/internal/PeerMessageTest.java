@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class PeerMessageTest {
     private static final Map<String, Bytes> V1 = released("ebb6afad");
     private static final Map<String, Bytes> V2 = released("33288d1e");
+    private static final Map<String, Bytes> V3 = released("11432c9b");
 
     private static final Report REPORT = new Report(new Run(3, -9), new Run(2, 11), new Run(5, 1),
             new GroupSet(Set.of(4L, 7L), true),
@@ -45,7 +46,7 @@ class PeerMessageTest {
             Map.of(4L, new Report.Loss(8, true)));
     private static final List<HostPort> ADDRESSES = List.of(new HostPort("::1", 2380),
             new HostPort("peer.example", 1));
-    private static final PeerMessage RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
+    private static final RecoveryAnswer RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
@@ -54,10 +55,22 @@ class PeerMessageTest {
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
+    /** The kinds and fields that version 3 has added. */
+    private static final Map<String, PeerMessage> OF_THIRD_VERSION = Map.of(
+            "introduction", introduction(true, true),
+            "removedAtIndex", new PeerMessage.Removed(-7, 9),
+            "hostHeartbeat", new PeerMessage.HostHeartbeat(250, true, new TablePosition(3, 4),
+                    new RowChanges(new TablePosition(5, 6), 8, Map.of(1L, Row.ABSENT, 2L, Row.WAITS,
+                            3L, Row.follows(7), 4L, Row.leads(9)))),
+            "reportPage", new ReportPage(9, 2, true, REPORT, Set.of(-1L)),
+            "pageAnswer", new PageAnswer(new Run(1, 2), 9, true, RECOVERY_ANSWER),
+            "pagesWanted", new PeerMessage.PagesWanted(),
+            "leaderOffer", new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
+            "leaderAnswer", new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
 
     @Test
-    void messagesOfTheFirstVersionHaveTheBytesOfBothReleases() {
-        for (Map<String, Bytes> release : List.of(V1, V2)) {
+    void messagesOfTheFirstVersionHaveTheBytesOfAllReleases() {
+        for (Map<String, Bytes> release : List.of(V1, V2, V3)) {
             assertEncoding(RECOVERY_ANSWER, sample(release, "recoveryAnswer"));
             assertEncoding(REMOVED, sample(release, "removed"));
             for (RefusalReason reason : RefusalReason.values()) {
@@ -68,8 +81,16 @@ class PeerMessageTest {
 
     @Test
     void questionsAndAnswersHaveTheBytesOfTheirRelease() {
-        assertEncoding(new PeerMessage.Question(-5, Bytes.utf8("who")), sample(V2, "question"));
-        assertEncoding(new PeerMessage.Answer(-5, Bytes.utf8("me")), sample(V2, "answer"));
+        for (Map<String, Bytes> release : List.of(V2, V3)) {
+            assertEncoding(new PeerMessage.Question(-5, Bytes.utf8("who")),
+                    sample(release, "question"));
+            assertEncoding(new PeerMessage.Answer(-5, Bytes.utf8("me")), sample(release, "answer"));
+        }
+    }
+
+    @Test
+    void messagesOfTheThirdVersionHaveTheBytesOfTheirRelease() {
+        OF_THIRD_VERSION.forEach((name, message) -> assertEncoding(message, sample(V3, name)));
     }
 
     @Test
@@ -96,6 +117,8 @@ class PeerMessageTest {
                     .isEqualTo(kind.since() == ProtocolVersion.V1);
             assertThat(tags(V2).contains(kind.tag())).as("%s in V2", kind.type())
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V2) <= 0);
+            assertThat(tags(V3).contains(kind.tag())).as("%s in V3", kind.type())
+                    .isEqualTo(kind.since().compareTo(ProtocolVersion.V3) <= 0);
         }
         assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
                 .hasSameElementsAs(PeerMessage.Tags.RETIRED);
