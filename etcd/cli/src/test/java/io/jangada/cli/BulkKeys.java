@@ -4,12 +4,9 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.DeleteRangeRequest;
-import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrantRequest;
-import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
@@ -50,19 +47,21 @@ final class BulkKeys {
     private final Ledger ledger;
     private final Shape shape;
     private final long lease;
-    /** The keys before this number are deleted. */
+    /** The keys before this number are missing. */
     private int first;
+    private boolean isRevoked;
 
     private BulkKeys(MixedCluster cluster, Shape shape, long lease) {
         this.requests = new LargeRequests(cluster);
         this.ledger = cluster.ledger();
         this.shape = shape;
         this.lease = lease;
+        first = shape.keyCount;
     }
 
     /** Puts the keys through {@code receiver}, all with one lease. A cluster has only one such prefix. */
     static BulkKeys put(MixedCluster cluster, MemberProcess receiver, Shape shape) {
-        long lease = Calls.answered(receiver, kv -> leases(kv)
+        long lease = Calls.answered(receiver, kv -> Calls.leases(kv)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())).getID();
         var keys = new BulkKeys(cluster, shape, lease);
         keys.fill(receiver);
@@ -70,17 +69,19 @@ final class BulkKeys {
         return keys;
     }
 
-    private void fill(MemberProcess receiver) {
+    /** Puts the keys that are missing. */
+    void fill(MemberProcess receiver) {
         int keysATxn = Math.clamp(TXN_BYTES_MAX / (shape.keyPaddingBytes + shape.valueBytes + 1), 1,
                 LargeRequests.TXN_OPS_MAX);
         String padding = "k".repeat(shape.keyPaddingBytes);
         ByteString value = Calls.zeros(shape.valueBytes);
-        for (int from = 0; from < shape.keyCount; from += keysATxn) {
+        for (int from = 0; from < first; from += keysATxn) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
-            IntStream.range(from, Math.min(from + keysATxn, shape.keyCount)).forEach(number -> txn
+            IntStream.range(from, Math.min(from + keysATxn, first)).forEach(number -> txn
                     .addSuccess(Calls.op(Calls.put(key(number) + padding, value).setLease(lease))));
             Calls.answered(receiver, kv -> kv.txn(txn.build()));
         }
+        first = 0;
         ledger.expectCount(all(), shape.keyCount);
     }
 
@@ -117,16 +118,15 @@ final class BulkKeys {
 
     /** Revokes the lease, which deletes all keys that are left. Returns false if {@code receiver} refuses for the sake of older members. */
     boolean revoke(MemberProcess receiver) {
-        try {
-            if (!requests.send(receiver, "revocation with " + left() + " keys", kv -> leases(kv)
-                    .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()))) {
-                return false;
-            }
-        } catch (StatusRuntimeException failed) {
-            if (!Calls.is(failed, EtcdError.LEASE_NOT_FOUND)) { // An earlier attempt has revoked it.
-                throw failed;
-            }
+        if (isRevoked) {
+            return true;
         }
+        if (!requests.send(receiver, "revocation with " + left() + " keys",
+                Calls.once(EtcdError.LEASE_NOT_FOUND, kv -> Calls.leases(kv)
+                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())))) {
+            return false;
+        }
+        isRevoked = true;
         first = shape.keyCount;
         ledger.expectCount(all(), 0);
         return true;
@@ -141,7 +141,8 @@ final class BulkKeys {
         return count;
     }
 
-    private int left() {
+    /** The number of keys that are left. */
+    int left() {
         return shape.keyCount - first;
     }
 
@@ -156,10 +157,5 @@ final class BulkKeys {
 
     private static String key(int number) {
         return "bulk/" + (1_000_000 + number);
-    }
-
-    private static LeaseGrpc.LeaseBlockingStub leases(KVGrpc.KVBlockingStub kv) {
-        return LeaseGrpc.newBlockingStub(kv.getChannel())
-                .withDeadline(kv.getCallOptions().getDeadline());
     }
 }

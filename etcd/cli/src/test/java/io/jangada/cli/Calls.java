@@ -5,12 +5,16 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Calls that outlast elections and busy members, and the parts of their requests. Any thread. */
@@ -31,14 +35,50 @@ final class Calls {
             try {
                 return call.apply(member.kv(TIME_MAX.toMillis()));
             } catch (StatusRuntimeException failed) {
-                boolean mayPass = failed.getStatus().getCode() == Status.Code.UNAVAILABLE
-                        || is(failed, EtcdError.TOO_MANY_REQUESTS);
-                if (!mayPass || !member.isAlive() || System.nanoTime() - end > 0) {
+                if (!mayPass(failed) || !member.isAlive() || System.nanoTime() - end > 0) {
                     throw failed;
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
+    }
+
+    /* A member that finds no leader in time answers with DEADLINE_EXCEEDED. */
+    private static boolean mayPass(StatusRuntimeException failed) {
+        Status.Code code = failed.getStatus().getCode();
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED
+                || is(failed, EtcdError.TOO_MANY_REQUESTS)
+                || is(failed, EtcdError.INVALID_AUTH_TOKEN);
+    }
+
+    /**
+     * Repeats a {@code call} that the cluster carries out only once.
+     *
+     * @param repeated the error that shows that an earlier attempt was carried out; the first attempt must not get it
+     */
+    static void carriedOut(MemberProcess member, EtcdError repeated,
+            Consumer<KVGrpc.KVBlockingStub> call) {
+        Consumer<KVGrpc.KVBlockingStub> attempt = once(repeated, call);
+        answered(member, kv -> {
+            attempt.accept(kv);
+            return true;
+        });
+    }
+
+    /** The attempts of {@link #carriedOut}, for a caller that repeats them itself. */
+    static Consumer<KVGrpc.KVBlockingStub> once(EtcdError repeated,
+            Consumer<KVGrpc.KVBlockingStub> call) {
+        var attemptCount = new AtomicInteger();
+        return kv -> {
+            boolean isFirst = attemptCount.getAndIncrement() == 0;
+            try {
+                call.accept(kv);
+            } catch (StatusRuntimeException failed) {
+                if (isFirst || !is(failed, repeated)) {
+                    throw failed;
+                }
+            }
+        };
     }
 
     static boolean is(StatusRuntimeException failed, EtcdError error) {
@@ -50,6 +90,18 @@ final class Calls {
     static long revision(MemberProcess member) {
         return answered(member, kv -> kv.range(RangeRequest.newBuilder().setKey(bytes("any"))
                 .build())).getHeader().getRevision();
+    }
+
+    /** A stub for leases with the connection and the deadline of {@code kv}. */
+    static LeaseGrpc.LeaseBlockingStub leases(KVGrpc.KVBlockingStub kv) {
+        return LeaseGrpc.newBlockingStub(kv.getChannel())
+                .withDeadline(kv.getCallOptions().getDeadline());
+    }
+
+    /** The same for maintenance. */
+    static MaintenanceGrpc.MaintenanceBlockingStub maintenance(KVGrpc.KVBlockingStub kv) {
+        return MaintenanceGrpc.newBlockingStub(kv.getChannel())
+                .withDeadline(kv.getCallOptions().getDeadline());
     }
 
     static PutRequest.Builder put(String key, ByteString value) {

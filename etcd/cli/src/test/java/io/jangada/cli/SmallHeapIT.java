@@ -20,23 +20,20 @@ class SmallHeapIT {
     private Path folder;
 
     @Test
-    void smallMemberAppliesWhatTheLargeOneAdmits() throws Exception {
+    void smallMemberAppliesWhatTheLargeOneAdmitsAndRevokesALeaseThatExceedsItsHeap()
+            throws Exception {
         MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(),
                 cluster -> {
                     MemberProcess large = cluster.members().getFirst();
                     BulkKeys keys = BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS);
                     keys.read(large);
                     keys.delete(large);
+                    assertThat(keys.left()).as("keys that one request cannot delete").isPositive();
                     assertThat(large.logged()).contains("needs more memory than a member has");
-                });
-    }
+                    cluster.members().forEach(cluster.ledger()::assertKeptBy);
 
-    @Test
-    void smallMemberRevokesALeaseThatExceedsItsHeap() throws Exception {
-        MixedCluster.run(folder, Release.THIS_BUILD, List.of(DEFAULT, SMALL), List.of(),
-                cluster -> {
-                    MemberProcess large = cluster.members().getFirst();
-                    BulkKeys.put(cluster, large, BulkKeys.Shape.LONG_KEYS).revoke(large);
+                    keys.fill(large);
+                    assertThat(keys.revoke(large)).as("the lease is revoked").isTrue();
                 });
     }
 }
