@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record Container(Namespace namespace, JsonNode pod, String address) {
 
-    /** The image with this tag has the last release. All others have this build. */
+    /** The image with this tag has the {@link EarlierRelease}. All others have this build. */
     static final String RELEASED_TAG = "released";
 
     JsonNode spec() {
@@ -40,7 +40,7 @@ record Container(Namespace namespace, JsonNode pod, String address) {
     /** Reads variables and secrets again at each start, as the kubelet does. */
     Process start() throws IOException, InterruptedException {
         Path bin = (spec().path("image").asText().endsWith(":" + RELEASED_TAG)
-                ? LastRelease.dist()
+                ? EarlierRelease.dist()
                 : Built.CLI.resolve("dist")).resolve("bin");
         Map<String, String> variables = variables();
         Map<String, String> local = new HashMap<>(

@@ -45,10 +45,12 @@ class KubernetesIT {
     }
 
     @Test
-    void aClusterOfTheLastReleaseIsUpgradedAndScaledWhileMembersFail(
+    void aClusterOfAnEarlierReleaseIsUpgradedAndScaledWhileMembersFail(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         var namespace = Namespace.create(plane, "life", folder);
-        LastRelease.packChart(folder.resolve("released.tgz"));
+        // Builds the program now, so that no pod waits for that.
+        assertThat(EarlierRelease.dist().resolve("bin/jangada")).isExecutable();
+        EarlierRelease.packChart(folder.resolve("released.tgz"));
         try (var release = new Installation(namespace)) {
             Kubelet kubelet = release.kubelet();
             namespace.run(release.installing("released.tgz") + "--set image.tag="

@@ -34,6 +34,7 @@ final class Ledger {
 
     /** Records that the cluster has refused to put a new key, or has acknowledged its deletion. */
     void expectAbsent(String key) {
+        present.remove(key);
         absent.add(key);
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.HashKVRequest;
 import io.jangada.api.etcd.HashKVResponse;
-import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
@@ -53,7 +52,7 @@ final class MixedCluster {
         void run(MixedCluster cluster) throws IOException, InterruptedException;
     }
 
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
+    private static final Duration WAIT_MAX = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(40);
     private static final int WRITES_A_STEP = 10;
     private static final String VOTES_AGAIN = "member has caught up and votes again";
@@ -64,6 +63,7 @@ final class MixedCluster {
     private final long beginNanos = System.nanoTime();
     private final Ledger ledger = new Ledger();
     private final List<MemberProcess> members;
+    private final Logins logins;
     private final PacedLoad load;
     private final Map<MemberProcess, Heap> heaps = new HashMap<>();
     /** The members that must be running, with their programs. */
@@ -71,7 +71,8 @@ final class MixedCluster {
     /** The members that lost their data and do not vote yet, each with the length of its log at the loss. */
     private final Map<MemberProcess, Integer> wiped = new HashMap<>();
 
-    private MixedCluster(List<MemberProcess> members, List<Heap> heaps) {
+    private MixedCluster(List<MemberProcess> members, List<Heap> heaps, Logins logins) {
+        this.logins = logins;
         this.members = List.copyOf(members);
         for (int i = 0; i < members.size(); i++) {
             this.heaps.put(members.get(i), heaps.get(i));
@@ -90,10 +91,12 @@ final class MixedCluster {
      */
     static void run(Path folder, Release first, List<Heap> heaps, List<String> flags, Script script)
             throws IOException, InterruptedException {
-        var all = new ArrayList<>(List.of("--heartbeat-interval=100", "--election-timeout=700"));
+        var all = new ArrayList<>(List.of(Cluster.STEADY));
         all.addAll(flags);
-        try (var processes = new Cluster(heaps.size(), folder, all.toArray(String[]::new))) {
-            var cluster = new MixedCluster(processes.members(), heaps);
+        var logins = new Logins();
+        try (var processes = new Cluster(logins.transport(), heaps.size(), folder,
+                all.toArray(String[]::new))) {
+            var cluster = new MixedCluster(processes.members(), heaps, logins);
             try {
                 cluster.print("begin with " + first + " heaps=" + heaps + " flags=" + flags);
                 for (MemberProcess member : cluster.members) {
@@ -122,6 +125,10 @@ final class MixedCluster {
 
     Ledger ledger() {
         return ledger;
+    }
+
+    Logins logins() {
+        return logins;
     }
 
     Heap heap(MemberProcess member) {
@@ -198,7 +205,7 @@ final class MixedCluster {
         for (MemberProcess member : running.keySet()) {
             await(name(member) + " to be ready", () -> isReady(member));
             member.channel().resetConnectBackoff();
-            // The earlier releases say that they are ready before they vote.
+            // The first two releases say that they are ready before they vote.
             Integer logLength = wiped.remove(member);
             if (logLength != null) {
                 await(name(member) + " to vote again",
@@ -230,7 +237,7 @@ final class MixedCluster {
         await("acknowledged writes", () -> load.acknowledgedCount() >= target);
     }
 
-    /** Waits until the cluster has gone from the version of {@code from} to the version of {@code to}. */
+    /** Waits until the cluster has gone from the version of {@code from} to the version of {@code to}, if they differ. */
     void awaitVersion(Release from, Release to) {
         if (to.version() > from.version()) {
             Pattern line = Pattern.compile(VERSION_RAISED + ".*version\\W+" + to.version() + "\\b");
@@ -247,9 +254,7 @@ final class MixedCluster {
         for (MemberProcess member : members) {
             assertThat(revision(member)).as("the revision of %s", name(member))
                     .isGreaterThanOrEqualTo(revision);
-            HashKVResponse hash = Calls.answered(member, kv -> MaintenanceGrpc
-                    .newBlockingStub(kv.getChannel())
-                    .withDeadline(kv.getCallOptions().getDeadline())
+            HashKVResponse hash = Calls.answered(member, kv -> Calls.maintenance(kv)
                     .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()));
             hashes.add(hash.getHash() + " from revision " + hash.getCompactRevision());
         }

@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class PacedLoad implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(30);
+    /** A client then gives up its write, and sends the next one. No test needs a certain write to succeed. */
     private static final long TIMEOUT_MILLIS = 5_000;
     private static final long TTL_SECONDS = 3_600;
 

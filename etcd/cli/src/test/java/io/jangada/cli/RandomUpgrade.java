@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * One rolling upgrade of three members, with faults and large requests between its steps. The seed decides the steps, but not their timing.
  * For one thread.
  *
- * <p>The steps avoid two faults of the earlier releases that no later release can repair. Both end members with a small heap:
+ * <p>The steps avoid two faults of the first two releases that no later release can repair. Both end members with a small heap:
  * <ul>
  * <li>Such a release admits requests that need more memory. It looks only at its own heap, and 33288d1e also counts too little for long keys.
  * <li>It holds all entries that it has not applied in memory. So it cannot catch up with the bulk from an empty disk.
@@ -52,7 +52,7 @@ final class RandomUpgrade {
         Optional<Shape> bulk = random.nextInt(4) == 0
                 ? Optional.of(pick(random, List.of(Shape.values())))
                 : Optional.empty();
-        // The earlier releases cannot revoke a lease with so many keys in a small heap.
+        // The first two releases cannot revoke a lease with so many keys in a small heap.
         boolean hasSmallHeaps = bulk.map(shape -> shape != Shape.MANY_KEYS)
                 .orElseGet(() -> random.nextInt(3) == 0);
         List<Heap> heaps = Stream.concat(Stream.of(Heap.SMALL),

@@ -3,7 +3,7 @@ package io.jangada.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -14,16 +14,18 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * {@linkplain RandomUpgrade Random upgrades} from each earlier release. {@code -Djangada.upgrades} sets their number for each release, and
+ * {@linkplain RandomUpgrade Random upgrades} from each release. {@code -Djangada.upgrades} sets their number for each release, and
  * {@code -Djangada.seed} the first of their seeds.
  */
 @Tag("thorough")
+@Tag("older-upgrades")
 class RandomUpgradesIT {
     private static final long FIRST_SEED = Long.getLong("jangada.seed", 1);
     private static final int UPGRADES = Integer.getInteger("jangada.upgrades", 1);
 
     static Stream<Arguments> upgrades() throws IOException, InterruptedException {
-        List<Release> releases = Release.earlier();
+        var releases = new ArrayList<>(Release.earlier());
+        releases.add(Release.last());
         return LongStream.range(FIRST_SEED, FIRST_SEED + UPGRADES).boxed()
                 .flatMap(seed -> releases.stream().map(release -> Arguments.of(release, seed)));
     }

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
- * A program that a member can run: an earlier release, or this build. Immutable.
+ * A program that a member can run: a release of {@code config/releases.txt}, or this build. Each method builds the releases that it returns,
+ * unless the cache has them. Immutable.
  *
  * @param name the short name of its commit
  * @param version its {@link Applier#VERSION}
@@ -23,29 +25,42 @@ record Release(String name, int version, Path launcher) {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final int NAME_LENGTH = 8;
 
-    /** The releases of {@code config/releases.txt}, oldest first. Builds those that are not in the cache, which takes minutes. */
+    /** A line of the list. */
+    private record Listed(String commit, int version) {
+        Release build() throws IOException, InterruptedException {
+            var cache = new ReleaseCache(ROOT, System.getProperty("jangada.releases", ""),
+                    Map.of());
+            return new Release(commit.substring(0, NAME_LENGTH), version,
+                    cache.distribution(commit).resolve("bin/jangada"));
+        }
+    }
+
+    /** The last release. It may have the version of this build. */
+    static Release last() throws IOException, InterruptedException {
+        return listed().getLast().build();
+    }
+
+    /** The first release with this {@code version}. */
+    static Release withVersion(int version) throws IOException, InterruptedException {
+        return listed().stream().filter(one -> one.version() == version).findFirst().orElseThrow()
+                .build();
+    }
+
+    /** The releases before the last one, oldest first. */
     static List<Release> earlier() throws IOException, InterruptedException {
-        var cache = new ReleaseCache(ROOT, cacheFolder());
+        List<Listed> listed = listed();
         var releases = new ArrayList<Release>();
-        for (String line : Files.readAllLines(ROOT.resolve("config/releases.txt"))) {
-            if (!line.isBlank() && !line.startsWith("#")) {
-                String[] words = line.split(" ", 2);
-                releases.add(new Release(words[0].substring(0, NAME_LENGTH),
-                        Integer.parseInt(words[1]),
-                        cache.distribution(words[0]).resolve("bin/jangada")));
-            }
+        for (Listed one : listed.subList(0, listed.size() - 1)) {
+            releases.add(one.build());
         }
         return releases;
     }
 
-    /* Outside the clone, so that the builds outlast "mvn clean" and serve all clones. */
-    private static Path cacheFolder() {
-        String caches = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        Path usual = caches.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".cache")
-                : Path.of(caches);
-        return Path.of(System.getProperty("jangada.releases",
-                usual.resolve("jangada/releases").toString()));
+    private static List<Listed> listed() throws IOException {
+        return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.split(" ", 2))
+                .map(words -> new Listed(words[0], Integer.parseInt(words[1]))).toList();
     }
 
     @Override

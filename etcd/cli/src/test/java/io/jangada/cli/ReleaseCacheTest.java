@@ -16,16 +16,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the cache with a small repository, whose builds only write a file. */
+/** Tests the cache with a small repository, whose builds only write a file. Its POM is a script, which a stand-in for Maven runs. */
 class ReleaseCacheTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // Set by JUnit.
     private Path folder;
 
     @BeforeEach
-    void createRepository() {
+    void createRepository() throws IOException {
         assumeTrue(Program.isInstalled("git"), "needs git");
         git(folder, "init", "clone");
+        Path maven = Files.writeString(Files.createDirectory(folder.resolve("bin")).resolve("mvn"),
+                "#!/bin/sh\nexec sh pom.xml\n");
+        Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test
@@ -34,7 +37,7 @@ class ReleaseCacheTest {
         commit("echo second >>$dist/built");
 
         Path built = cacheOf("clone").distribution(first);
-        Folders.delete(folder.resolve("clone"));
+        Folders.delete(folder.resolve("clone/.git"));
 
         assertThat(cacheOf("clone").distribution(first)).isEqualTo(built);
         assertThat(built.resolve("built")).hasContent("first");
@@ -74,16 +77,16 @@ class ReleaseCacheTest {
     }
 
     private ReleaseCache cacheOf(String clone) {
-        return new ReleaseCache(folder.resolve(clone), folder.resolve("cache"));
+        return new ReleaseCache(folder.resolve(clone), folder.resolve("cache").toString(),
+                Map.of("PATH", folder.resolve("bin") + ":" + System.getenv("PATH")));
     }
 
-    /** Commits a script {@code jangada} that runs {@code build}. Returns the commit. */
+    /** Commits a POM that runs {@code build}. Returns the commit. */
     private String commit(String build) throws IOException {
         Path clone = folder.resolve("clone");
-        Path script = Files.writeString(clone.resolve("jangada"),
-                "#!/bin/sh\ndist=etcd/cli/target/quick/dist\nmkdir -p $dist\n" + build + "\n");
-        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-        git(clone, "add", "jangada");
+        Files.writeString(clone.resolve("pom.xml"),
+                "dist=etcd/cli/target/quick/dist\nmkdir -p $dist\n" + build + "\n");
+        git(clone, "add", "pom.xml");
         git(clone, "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit",
                 "--message=release");
         return git(clone, "rev-parse", "HEAD").strip();

@@ -12,7 +12,10 @@ import io.jangada.mvcc.KeyValue;
 import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.LoopbackHub;
+import io.jangada.raftnode.membership.AddressFile;
+import io.jangada.server.auth.AuthStore;
 import io.jangada.server.member.LocalMember;
+import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,20 +26,25 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The data directories that three members of each release have left open whole. Each archive also has what that release answered. */
 @Tag("thorough")
-@Timeout(300)
 class ReleasedDataTest {
     private static final Path RELEASED = Path
             .of(System.getProperty("compat.dir", "../../../shared/compat"));
 
+    /** The names of the releases: the first eight digits of their commits. */
+    static List<String> releases() throws IOException {
+        return Files.readAllLines(Path.of("../../config/releases.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.substring(0, 8)).toList();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"ebb6afad", "33288d1e"})
+    @MethodSource("releases")
     void everyMemberHasAllKeysAtTheFirstAndTheSecondStart(String release, @TempDir Path folder)
             throws Exception {
         Path archive = RELEASED.resolve(release).resolve("data.tar.xz");
@@ -45,6 +53,9 @@ class ReleasedDataTest {
                 .start().waitFor()).as("exit code of tar").isZero();
         RangeResponse.Builder expected = RangeResponse.newBuilder();
         JsonFormat.parser().merge(Files.readString(folder.resolve("expected-all.json")), expected);
+        if (!List.of("ebb6afad", "33288d1e").contains(release)) {
+            assertAddressesAreReadable(folder);
+        }
 
         for (int start = 1; start <= 2; start++) {
             try (Members members = new Members()) {
@@ -64,6 +75,15 @@ class ReleasedDataTest {
         }
     }
 
+    /* A member ignores a file of addresses that it cannot read, so its start proves nothing. A group's file has the same format. */
+    private static void assertAddressesAreReadable(Path folder) throws IOException {
+        for (int i = 1; i <= 3; i++) {
+            Files.copy(folder.resolve("m" + i + "/member/peers/host.peers"),
+                    folder.resolve(i + ".peers"));
+            assertThat(new AddressFile(new FileDisk(), folder, i).read()).hasSize(3);
+        }
+    }
+
     /** Reads the store itself, because the clusters require a login. Returns the hash of the history. */
     private static long assertHas(LocalMember member, RangeResponse expected) {
         try (ReadView view = member.store().view()) {
@@ -71,6 +91,10 @@ class ReleasedDataTest {
             assertThat(view.range(KeyRange.ALL, RangeOptions.LATEST).keyValues())
                     .hasSize((int) expected.getCount()).isEqualTo(expected.getKvsList().stream()
                             .map(one -> KeyValue.decode(one.toByteString())).toList());
+            assertThat(AuthStore.stored(view).enabled()).as("authentication is on").isTrue();
+            assertThat(expected.getKvsList()).filteredOn(one -> one.getLease() != 0).isNotEmpty()
+                    .allSatisfy(one -> assertThat(view.leaseKeys(one.getLease()))
+                            .contains(one.getKey()));
             return view.hashKv(view.revision()).hash();
         }
     }

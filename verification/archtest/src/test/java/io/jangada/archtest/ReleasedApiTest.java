@@ -37,25 +37,30 @@ class ReleasedApiTest {
         compare(release, ReleasedSources.build(release, directory), directory);
     }
 
+    /** Compares with the jars that users have. If nobody has kept them, it compiles the sources. */
     @Tag("thorough")
     @ParameterizedTest
     @MethodSource("earlierReleases")
     void nothingOfAnEarlierReleaseIsGoneOrChanged(String release, @TempDir Path directory)
             throws Exception {
-        compare(release, ReleasedSources.build(release, directory), directory);
+        compare(release, Files.isDirectory(kept(release))
+                ? Jars.in(kept(release))
+                : ReleasedSources.build(release, directory), directory);
     }
 
-    /** Compares with the jars that users have, if somebody has kept them. */
     @Tag("thorough")
-    @ParameterizedTest
-    @MethodSource("releases")
-    void nothingInTheKeptJarsIsGoneOrChanged(String release, @TempDir Path directory)
+    @Test
+    void nothingInTheKeptJarsOfTheLastReleaseIsGoneOrChanged(@TempDir Path directory)
             throws Exception {
-        Path folder = KEPT.resolve(release.substring(0, NAME_LENGTH));
-        assumeTrue(Files.isDirectory(folder),
-                "needs the released jars in " + folder + ", or -Dcompat.dir=FOLDER");
+        String release = releases().getLast();
+        assumeTrue(Files.isDirectory(kept(release)),
+                "needs the released jars in " + kept(release) + ", or -Dcompat.dir=FOLDER");
 
-        compare(release, Jars.in(folder), directory);
+        compare(release, Jars.in(kept(release)), directory);
+    }
+
+    private static Path kept(String release) {
+        return KEPT.resolve(release.substring(0, NAME_LENGTH));
     }
 
     /* Where two releases differ, a type cannot have both shapes. It keeps the shape of the last release, and the page tells the users of the
@@ -72,7 +77,6 @@ class ReleasedApiTest {
             // A deprecated type is not new: it has come back for the users of an earlier release.
             assertThat(changes.addedTypes())
                     .filteredOn(type -> !type.isAnnotationPresent(Deprecated.class))
-
                     .filteredOn(type -> !api.contains(type.getPackageName()))
                     .as("new public wiring, which belongs in a package named internal").isEmpty();
         } else {
