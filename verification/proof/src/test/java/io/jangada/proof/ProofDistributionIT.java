@@ -8,11 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the build makes of the module: the program in the checkout, and the archive that has all that it needs. */
 @Tag("thorough")
-@Timeout(120)
 class ProofDistributionIT {
     private record Ended(int code, String output) {}
 

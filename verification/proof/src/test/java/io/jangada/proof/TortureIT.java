@@ -10,21 +10,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the tool as a user runs it: a correct cluster passes, and a faulty one is detected. */
 @Tag("thorough")
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
 class TortureIT {
-    private static final long SECONDS_MAX = 330;
-
     private record Ended(int code, String output) {}
 
-    /** With this seed, all three kinds of faults start within 4 s, however long the members need to recover. */
+    /** The run lasts until each kind of fault has happened, however slow the machine is. */
     @Test
     void threeMembersPassUnderFaults(@TempDir Path folder) throws Exception {
         Path history = folder.resolve("history.jsonl");
@@ -36,49 +31,35 @@ class TortureIT {
         assertThat(Proof.run("check-history", history.toString())).isZero();
     }
 
-    /** When a member starts for the second time, the test copies its data. At each later start, the copy replaces the data. */
+    /** The server deletes its data at each start. The kill comes after a write, although the run's time is over by then. */
     @Test
     void membersThatLoseDataAreDetected(@TempDir Path folder) throws Exception {
         Path server = Files.writeString(folder.resolve("forgetful"), """
                 #!/usr/bin/env bash
                 set -eu
                 for ((i = 1; i < $#; i++)); do
-                  if [ "${!i}" = --data-dir ]; then next=$((i + 1)); data=${!next}; fi
+                  if [ "${!i}" = --data-dir ]; then next=$((i + 1)); rm -rf "${!next}"; fi
                 done
-                if [ -e "$data.old" ]; then
-                  rm -rf "$data"
-                  cp -a "$data.old" "$data"
-                elif [ -e "$data" ]; then
-                  cp -a "$data" "$data.old"
-                fi
                 exec "%s" server "$@"
                 """.formatted(System.getProperty("jangada.server")));
         Files.setPosixFilePermissions(server, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path picture = folder.resolve("picture.html");
-        Ended ended = killAll(folder.resolve("short"), server, "30s", picture);
-        // Only the second kill loses data. On a busy machine, the members may need the whole run to recover from the first.
-        if (ended.output.contains(" kill-all 1\n")) {
-            ended = killAll(folder.resolve("long"), server, "120s", picture);
-        }
-        assertThat(ended.output).contains("violated: ");
+        Ended ended = torture(folder, "--server", server.toString(), "--members", "1", "--faults",
+                "kill-all", "--seed", "2", "--time", "1s", "--html", picture.toString());
+        assertThat(ended.output).contains(" kill-all 1\n", "violated: ");
         assertThat(ended.code).as(ended.output).isEqualTo(1);
         assertThat(picture).content().contains("<html");
     }
 
-    private static Ended killAll(Path folder, Path server, String time, Path picture)
-            throws IOException, InterruptedException {
-        return torture(Files.createDirectory(folder), "--server", server.toString(), "--faults",
-                "kill-all", "--seed", "2", "--time", time, "--html", picture.toString());
-    }
-
     @Test
     void clusterThatCannotStartIsReported(@TempDir Path folder) throws Exception {
-        assertThat(torture(folder, "--server", "/bin/false", "--time", "1s").code).isEqualTo(2);
+        Ended ended = torture(folder, "--server", "/bin/false", "--time", "1s");
+        assertThat(ended.output).contains("has exited before the first fault");
+        assertThat(ended.code).isEqualTo(2);
         assertThat(Proof.run("torture", "--faults", "flood")).isEqualTo(2);
         assertThat(Proof.run("torture", "--flood")).isEqualTo(2);
     }
 
-    /** The run takes longer than {@link Program} waits. */
     private static Ended torture(Path folder, String... options)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
@@ -91,10 +72,11 @@ class TortureIT {
         builder.environment()
                 .putAll(Map.of("JANGADA_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1"));
         Process process = builder.start();
-        if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+        try {
+            return new Ended(process.waitFor(), Files.readString(output));
+        } catch (InterruptedException timedOut) {
             process.destroy();
-            throw new AssertionError("still runs: " + Files.readString(output));
+            throw new AssertionError("still runs: " + Files.readString(output), timedOut);
         }
-        return new Ended(process.exitValue(), Files.readString(output));
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.checker.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,24 +22,27 @@ final class Client implements Runnable {
     private final int id;
     private final List<Member> members;
     private final Clock clock;
-    private final long endNanos;
+    private final CountDownLatch over;
     private final long paceNanos;
     private final SplittableRandom random;
     private final Requests requests;
     private final List<Operation> record = new ArrayList<>();
     private int member;
+    /** Written by the client's thread; read by the thread that makes faults. */
+    private volatile boolean hasWritten;
 
     /**
-     * A client that sends requests until {@code endNanos}.
+     * A client that sends requests until {@code over} opens.
      *
      * @param id the client's number, from 0 on; together with the plan's seed it decides the requests
      * @param paceNanos the shortest time between two requests
      */
-    Client(int id, Plan plan, List<Member> members, Clock clock, long endNanos, long paceNanos) {
+    Client(int id, Plan plan, List<Member> members, Clock clock, CountDownLatch over,
+            long paceNanos) {
         this.id = id;
         this.members = members;
         this.clock = clock;
-        this.endNanos = endNanos;
+        this.over = over;
         this.paceNanos = paceNanos;
         random = new SplittableRandom(plan.seed() * 1_000_003 + id);
         requests = new Requests(id, plan.keys(), random.split());
@@ -48,9 +52,11 @@ final class Client implements Runnable {
     @Override
     public void run() {
         long next = clock.nanos() + random.nextLong(paceNanos);
-        while (next < endNanos) {
-            park(next - clock.nanos());
+        while (awaitTurn(next)) {
             Response response = ask(requests.next());
+            if (response instanceof Response.Put) {
+                hasWritten = true;
+            }
             if (!(response instanceof Response.Done)) {
                 member = random.nextInt(members.size());
                 if (response instanceof Response.Unknown
@@ -60,6 +66,21 @@ final class Client implements Runnable {
             }
             next = Math.max(next + paceNanos, clock.nanos());
         }
+    }
+
+    /** Waits until {@code nanos}. Returns false once the load is over. */
+    private boolean awaitTurn(long nanos) {
+        try {
+            return !over.await(nanos - clock.nanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException ignored) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Whether a member has acknowledged a put of the load. Any thread may ask. */
+    boolean hasWritten() {
+        return hasWritten;
     }
 
     /** Writes {@code key} until a member acknowledges it. Returns the revision; 0 if no member does so before {@code lastNanos}. */

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -58,9 +59,20 @@ final class Nemesis {
         faults = new Faults(cluster, random.split());
     }
 
-    /** Makes faults until {@code endNanos}. All faults have ended when it returns. */
-    void run(long endNanos) throws IOException, InterruptedException {
-        while (pause(between(CALM_MILLIS_MIN, CALM_MILLIS_MAX), endNanos) && !kinds.isEmpty()) {
+    /**
+     * Makes faults until {@code plannedNanos}, and until each kind has happened once. All faults have ended when it returns.
+     *
+     * @param hasWritten whether a write has been acknowledged; the first fault waits for that, since an empty store can lose nothing
+     */
+    void run(long plannedNanos, BooleanSupplier hasWritten)
+            throws IOException, InterruptedException {
+        if (kinds.isEmpty()) {
+            TimeUnit.NANOSECONDS.sleep(plannedNanos - clock.nanos());
+            return;
+        }
+        await(hasWritten, Long.MAX_VALUE);
+        while (pause(between(CALM_MILLIS_MIN, CALM_MILLIS_MAX), endNanos(plannedNanos))) {
+            long endNanos = endNanos(plannedNanos);
             List<FaultKind> chosen = choose();
             List<Fault> begun = new ArrayList<>();
             try {
@@ -79,16 +91,21 @@ final class Nemesis {
                 }
                 restartEnded();
             }
+            // A cluster that never recovers reveals few errors. So most faults wait for recovery, and some do not.
             if (random.nextInt(SKIPPED_RECOVERY_ONE_IN) != 0) {
-                awaitRecovery(endNanos);
+                await(cluster::isReady, endNanos(plannedNanos));
             }
         }
     }
 
-    /** A cluster that never recovers reveals few errors. So most faults wait for recovery, and some do not. */
-    private void awaitRecovery(long endNanos) throws InterruptedException {
+    /** Without this, a slow machine would pass a run that has left out a kind of fault. */
+    private long endNanos(long plannedNanos) {
+        return counts.keySet().containsAll(kinds) ? plannedNanos : Long.MAX_VALUE;
+    }
+
+    private void await(BooleanSupplier condition, long endNanos) throws InterruptedException {
         long last = Math.min(endNanos, clock.nanos() + RECOVERY_NANOS_MAX);
-        while (clock.nanos() < last && !cluster.isReady()) {
+        while (clock.nanos() < last && !condition.getAsBoolean()) {
             pause(LOOK_MILLIS, last);
         }
     }

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param server the server's program and its first arguments; etcd's flags follow them
  * @param folder the folder for data and logs; it must be empty or not exist yet
  * @param members the number of members, 1 to 9
- * @param time how long the load and the faults last
+ * @param time how long the load and the faults last; longer if a kind of fault has not happened by then
  * @param faults the kinds of faults; empty for a run without faults
  * @param seed decides the requests and the order of the faults
  * @param clients the number of clients, 1 to 256

@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -97,18 +98,23 @@ public final class Torture {
                 LOOK_MILLIS,
                 TimeUnit.MILLISECONDS);
         long begin = clock.nanos();
-        long end = begin + plan.time().toNanos();
+        CountDownLatch over = new CountDownLatch(1);
         List<Client> clients = new ArrayList<>();
         long pace = Math.max(1, TimeUnit.SECONDS.toNanos(plan.clients()) / plan.rate());
         for (int i = 0; i <= plan.clients(); i++) {
-            clients.add(new Client(i, plan, cluster.members(), clock, end, pace));
+            clients.add(new Client(i, plan, cluster.members(), clock, over, pace));
         }
         Client last = clients.get(plan.clients());
         List<String> broken = Collections.synchronizedList(new ArrayList<>());
         List<Thread> threads = clients.stream().filter(client -> client != last)
                 .map(client -> start(client, broken)).toList();
         Nemesis nemesis = new Nemesis(cluster, kinds, plan.seed(), clock, out);
-        nemesis.run(end);
+        try {
+            nemesis.run(begin + plan.time().toNanos(),
+                    () -> clients.stream().anyMatch(Client::hasWritten));
+        } finally {
+            over.countDown();
+        }
         for (Thread thread : threads) {
             thread.join();
         }
