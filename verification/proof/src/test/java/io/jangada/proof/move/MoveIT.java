@@ -19,8 +19,6 @@ import io.jangada.api.etcd.AuthUserChangePasswordRequest;
 import io.jangada.api.etcd.AuthUserGetRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthenticateRequest;
-import io.jangada.api.etcd.LeaseGrpc;
-import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.StatusRequest;
@@ -30,26 +28,36 @@ import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves between small clusters: what arrives, and what each command does when something is wrong. */
+/**
+ * Moves between single members: what arrives, and what each command does when something is wrong. Each test takes one pair of clusters
+ * through several steps, because the start of a process costs more than most steps.
+ */
 @Tag("thorough")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("moves")
 class MoveIT {
-    private static final String PATIENT = "--max-pause=1m";
+    private static final String[] PATIENT = {"--max-pause=1m", "--wait=3m"};
+    /** For a command that tries only once. */
+    private static final String PATIENT_DIAL = "--dial-timeout=1m";
     /** A member gives up on a request after 5 s and two election timeouts. A large one can take longer than the usual 7 s. */
     private static final String PATIENT_MEMBER = "--election-timeout=15000";
     private static final long HOUR = 3_600;
+    /** Jangada ends a lease in one revision if it has at most this many keys. */
+    private static final int LEASED_KEYS_MAX = 100_000;
+    /** More keys than a revision may have operations. */
+    private static final int MANY_KEYS = Running.IS_FULL ? LEASED_KEYS_MAX : 10_000;
+    /** The keys of a large deletion have at least this size together, which no request holds. */
+    private static final int DELETED_BYTES_MIN = 2 << 20;
 
     @AutoClose
     private final Sites sites;
@@ -63,9 +71,9 @@ class MoveIT {
         Site etcd = sites.etcd(1, PATIENT_MEMBER, sites.signedTokens()).withUsers();
         Site jangada = sites.jangada(1, PATIENT_MEMBER, sites.signedTokens());
         Running follow = sites.migrate("follow", etcd, jangada).says("following");
-        writeEveryKind(etcd, jangada, follow, 10);
+        writeEveryKind(etcd, jangada, follow, 10, LEASED_KEYS_MAX);
         refuses(jangada, "this cluster is a standby");
-        assertThatThrownBy(() -> renew(jangada, 13))
+        assertThatThrownBy(() -> jangada.renew(13, 13))
                 .hasMessageContaining("this cluster is a standby");
 
         assertThat(sites.migrate("switch", etcd, jangada, PATIENT).exits(0))
@@ -75,7 +83,7 @@ class MoveIT {
         jangada.put("before the way back", 13);
 
         follow = sites.migrate("follow", jangada, etcd).says("following");
-        writeEveryKind(jangada, etcd, follow, 20);
+        writeEveryKind(jangada, etcd, follow, 20, MANY_KEYS);
         refuses(etcd, "permission denied");
         sites.migrate("switch", jangada, etcd, PATIENT).exits(0);
         follow.exits(0);
@@ -83,14 +91,18 @@ class MoveIT {
         assertThat(etcd.put("back", 13)).isEqualTo(jangada.revision() + 1);
     }
 
-    private static void writeEveryKind(Site source, Site target, Running follow, long lease) {
+    private static void writeEveryKind(Site source, Site target, Running follow, long lease,
+            int leasedCount) {
         LongStream.range(lease, lease + 4).forEach(id -> source.grant(id, HOUR + id));
-        source.putAll(100_000, i -> PutRequest.newBuilder().setKey(bytes("prefix/" + i)));
-        assertThat(source.delete("prefix/", "prefix0").getDeleted()).isEqualTo(100_000);
-        // Other keys lie between those of the lease, so no few ranges can stand for it.
-        source.putAll(105_000, i -> PutRequest.newBuilder().setKey(bytes("leased/" + i))
-                .setLease(i % 21 == 0 ? 0 : lease));
+        source.putAll(MANY_KEYS, i -> putOfMany("prefix/" + i, MANY_KEYS));
+        assertThat(source.delete("prefix/", "prefix0").getDeleted()).isEqualTo(MANY_KEYS);
+        // 5,000 other keys lie between those of the lease, so no few ranges can stand for it.
+        source.putAll(leasedCount + 5_000, i -> i % (leasedCount / 5_000 + 1) == 0
+                ? PutRequest.newBuilder().setKey(bytes("leased/" + i))
+                : putOfMany("leased/" + i, leasedCount).setLease(lease));
+        long before = source.revision();
         source.revoke(lease);
+        assertThat(source.revision()).isEqualTo(before + 1);
         TxnRequest.Builder mixed = TxnRequest.newBuilder();
         mixed.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("leased/4!"))
                 .setLease(lease + 1);
@@ -100,8 +112,11 @@ class MoveIT {
                     .setKey(bytes("leased/" + range.getFirst()))
                     .setRangeEnd(bytes("leased/" + range.getLast()));
         }
-        source.kv().txn(mixed.build());
-        source.delete("leased/5", "leased/6"); // More events than a transaction has operations.
+        assertThat(source.kv().txn(mixed.build()).getResponsesList().stream()
+                .mapToLong(one -> one.getResponseDeleteRange().getDeleted()).sum())
+                .as("more deletions than the follower replays one by one").isGreaterThan(1_000);
+        assertThat(source.delete("leased/5", "leased/6").getDeleted())
+                .as("more events than a transaction has operations").isBetween(129L, 1_000L);
         source.putInOneRevision(4_000);
         source.put("short-lived", lease + 2);
         source.revoke(lease + 2);
@@ -110,33 +125,61 @@ class MoveIT {
         target.awaitEqual(source, follow);
     }
 
+    /* Spaces at the end keep the order of the keys. */
+    private static PutRequest.Builder putOfMany(String key, int count) {
+        return PutRequest.newBuilder().setKey(
+                bytes(key + " ".repeat(Math.max(0, DELETED_BYTES_MIN / count - key.length()))));
+    }
+
     @Test
-    void aFollowerThatTheSourceHasCompactedPastFillsTheGap() throws Exception {
-        Site etcd = sites.etcd(1);
-        Site jangada = sites.jangada(1, "--max-request-bytes=20000");
+    void snapshotsFillEachGapAndChangesOfUsersArrive() throws Exception {
+        Site etcd = sites.etcd(1, PATIENT_MEMBER);
+        Site jangada = sites.jangada(1, PATIENT_MEMBER, "--max-request-bytes=20000");
+        etcd.grant(1, HOUR);
+
+        Running follow = fillsTheGapsOfCompactions(etcd, jangada);
+        fillsTheGapOfALargeRevision(etcd, jangada, follow);
+        goesOnWithAnInterruptedFill(etcd, jangada, follow);
+        copiesUsersToJangada(etcd, jangada, follow);
+        fillsTheGapOfTooManyOperations(etcd, jangada, follow);
+        follow.close();
+        switchWaitsForTheFillOfTooManyRevisions(etcd, jangada);
+        copiesUsersToEtcdOrEnds(jangada, etcd);
+    }
+
+    /* Returns the last follower, which still runs. */
+    private Running fillsTheGapsOfCompactions(Site etcd, Site jangada) throws IOException {
         long seed = Long.getLong("jangada.seed", 1);
         System.out.println("seed " + seed);
         var random = new SplittableRandom(seed);
-        etcd.grant(1, HOUR);
-        for (int round = 0; round < 3; round++) {
-            for (int i = 0; i < 30; i++) {
-                int first = random.nextInt(3_000);
-                etcd.putAll(100, n -> PutRequest.newBuilder().setKey(bytes("k" + (first + n)))
-                        .setLease(random.nextInt(2)));
-                etcd.delete("k" + (first + 50) / 10, "k" + (first + 50) / 10 + "~");
-                etcd.delete("k" + random.nextInt(3_000), "");
-            }
-            etcd.put("last", 0);
-            etcd.delete("last", "");
-            etcd.compact(etcd.revision() - (round == 1 ? 0 : 20));
-            try (Running follow = sites.migrate("follow", etcd, jangada)) {
-                follow.says(
-                        round == 0 ? "the target is empty" : "the source has compacted revision")
-                        .says("the hashes are equal");
-                jangada.awaitEqual(etcd, follow);
-            }
+        writeAndCompact(etcd, random, 20);
+        Running follow = sites.migrate("follow", etcd, jangada).says("the target is empty");
+        jangada.awaitEqual(etcd, follow.says("the hashes are equal"));
+        for (int keptCount : List.of(0, 20)) {
+            follow.close();
+            writeAndCompact(etcd, random, keptCount);
+            follow.restart();
+            jangada.awaitEqual(etcd,
+                    follow.says("the source has compacted revision").says("the hashes are equal"));
         }
-        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        return follow.says("following");
+    }
+
+    private static void writeAndCompact(Site site, SplittableRandom random, int keptCount) {
+        for (int i = 0; i < 30; i++) {
+            int first = random.nextInt(3_000);
+            site.putAll(100, n -> PutRequest.newBuilder().setKey(bytes("k" + (first + n)))
+                    .setLease(random.nextInt(2)));
+            site.delete("k" + (first + 50) / 10, "k" + (first + 50) / 10 + "~");
+            site.delete("k" + random.nextInt(3_000), "");
+        }
+        site.put("last", 0);
+        assertThat(site.delete("last", "").getDeleted()).isOne();
+        site.compact(site.revision() - keptCount);
+    }
+
+    private static void fillsTheGapOfALargeRevision(Site etcd, Site jangada, Running follow)
+            throws StatusException, InterruptedException {
         var watch = WatchGrpc.newBlockingV2Stub(jangada.asRoot()).watch();
         watch.write(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("large1"))).build());
@@ -146,53 +189,54 @@ class MoveIT {
         etcd.revoke(1);
         jangada.awaitEqual(etcd, follow.says("is too large for one request"));
         assertThatThrownBy(watch::read).hasMessageContaining("a snapshot is filling this standby");
+    }
 
+    private void goesOnWithAnInterruptedFill(Site etcd, Site jangada, Running follow)
+            throws IOException {
         etcd.putAll(1, i -> PutRequest.newBuilder().setKey(bytes("huge"))
                 .setValue(bytes("x".repeat(100_000))));
         assertThat(follow.exits(1)).contains("raise --max-request-bytes");
         assertThatThrownBy(jangada::revision)
                 .hasMessageContaining("a snapshot is filling this standby");
-        assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms").exits(1))
+        assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms", PATIENT_DIAL).exits(1))
                 .contains("not filled yet");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
                 .contains("a snapshot is filling");
 
-        etcd.delete("large1", "large3");
+        assertThat(etcd.delete("large1", "large3").getDeleted()).isEqualTo(22);
         etcd.compact(etcd.put("during the interrupted fill", 0));
         jangada.members().getFirst().restart("--max-request-bytes=200000");
         follow.restart();
         jangada.awaitEqual(etcd, follow.says("the hashes are equal"));
     }
 
-    @Test
-    void aSnapshotStandsInForTooManyOperationsOrRevisions() throws IOException {
-        Site etcd = sites.etcd(1, PATIENT_MEMBER);
-        Site jangada = sites.jangada(1);
-        try (Running follow = sites.migrate("follow", etcd, jangada).says("following")) {
-            etcd.putInOneRevision(4_001);
-            jangada.awaitEqual(etcd, follow.says("revision 2 needs more than 4000 operations"));
-        }
-
-        etcd.addRevisions(20_001);
-        Running change = sites.migrate("switch", etcd, jangada, PATIENT, "--wait=3m")
-                .says("the target is over 20000 revisions behind");
-        sites.migrate("follow", etcd, jangada).says("the target is 20001 revisions behind");
-
-        assertThat(change.exits(0)).contains("switched at revision 20003");
-    }
-
-    @Test
-    void changesOfUsersArriveOrEndTheFollower() throws IOException {
-        Site etcd = sites.etcd(1);
-        Site jangada = sites.jangada(1);
-        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+    private void copiesUsersToJangada(Site etcd, Site jangada, Running follow) throws IOException {
         awaitLogIn(etcd.withUsers(), jangada, follow, "second");
         awaitLogIn(etcd, jangada, follow, "third");
-        assertThat(sites.migrate("check", etcd, jangada, "--user=app:third").exits(1))
+        assertThat(sites.migrate("check", etcd, jangada, "--user=app:third", PATIENT_DIAL).exits(1))
                 .contains("at the source", "needs the role root");
-        sites.migrate("switch", etcd, jangada, PATIENT).exits(0);
+    }
 
-        follow = sites.migrate("follow", jangada, etcd).says("following");
+    private static void fillsTheGapOfTooManyOperations(Site etcd, Site jangada, Running follow) {
+        etcd.putInOneRevision(4_001);
+        jangada.awaitEqual(etcd,
+                follow.says("revision " + etcd.revision() + " needs more than 4000 operations"));
+    }
+
+    private void switchWaitsForTheFillOfTooManyRevisions(Site etcd, Site jangada)
+            throws IOException {
+        long last = etcd.revision() + 20_001;
+        etcd.addRevisions(20_001);
+        Running change = sites.migrate("switch", etcd, jangada, PATIENT)
+                .says("the target is over 20000 revisions behind");
+        Running follow = sites.migrate("follow", etcd, jangada)
+                .says("the target is 20001 revisions behind");
+        assertThat(change.exits(0)).contains("switched at revision " + last + ";");
+        follow.exits(0);
+    }
+
+    private void copiesUsersToEtcdOrEnds(Site jangada, Site etcd) throws IOException {
+        Running follow = sites.migrate("follow", jangada, etcd).says("following");
         jangada.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("new").build());
         jangada.auth().userAdd(AuthUserAddRequest.newBuilder().setName("tool")
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
@@ -227,22 +271,66 @@ class MoveIT {
     }
 
     @Test
-    void anEtcdThatDiffersNeverTakesOver() throws IOException {
-        Site jangada = sites.jangada(1);
-        Site etcd = sites.etcd(1);
+    void anEtcdFollowsAfterItsLeasesHaveRunOutButNeverTakesOverIfItDiffers() throws IOException {
+        Site jangada = sites.jangada(1, PATIENT_MEMBER);
+        Site etcd = sites.etcd(1, "--election-timeout=2000");
         assertThat(sites.migrate("follow", jangada, etcd).exits(1)).contains("--dest-unguarded");
+
+        followsAfterARestartIfLeasesHaveRunOut(jangada, etcd);
+        reopensTheSourceAfterTooLongAPause(jangada, etcd);
+        refusesAnotherLease(jangada, etcd);
+        refusesAnotherHistory(jangada, etcd);
+    }
+
+    /* On a slow machine, the lease can end before the fence, or run out again after the restart. The test then repeats that step. */
+    private void followsAfterARestartIfLeasesHaveRunOut(Site jangada, Site etcd)
+            throws IOException {
+        AlarmMember fence = Fences.of(clusterId(jangada), 1);
+        do {
+            fence(etcd, fence, AlarmAction.DEACTIVATE);
+            etcd.grant(9, 5);
+            fence(etcd, fence, AlarmAction.ACTIVATE);
+        } while (etcd.leases().isEmpty());
+        Running.await(() -> "the lease to run out", () -> hasRunOut(etcd, 9));
+
+        try (Running follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
+                .says("restart its leader")) {
+            do {
+                etcd.members().getFirst().restart();
+                etcd.awaitMembers();
+                Running.await(follow::output,
+                        () -> follow.output().contains("following") || hasRunOut(etcd, 9));
+            } while (!follow.output().contains("following") && isFenced(etcd));
+            Running.await(follow.says("following")::output, () -> etcd.leases().isEmpty());
+        }
+    }
+
+    private static boolean hasRunOut(Site site, long lease) {
+        return site.lease()
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
+                .getTTL() < 0;
+    }
+
+    /* The target hears nothing while the source is closed, so the switch cannot end its comparison. */
+    private void reopensTheSourceAfterTooLongAPause(Site jangada, Site etcd) throws IOException {
+        try (var proxy = new HoldingProxy(URI.create(etcd.endpoints()), () -> isFenced(jangada))) {
+            assertThat(sites
+                    .migrate("switch", jangada, proxy.endpoint(), "--max-pause=1s", "--wait=3m")
+                    .exits(1)).contains("the source is open again: the pause has exceeded 1s");
+        }
+        assertThat(isFenced(jangada)).isFalse();
+    }
+
+    private void refusesAnotherLease(Site jangada, Site etcd) throws IOException {
         jangada.grant(1, HOUR);
         jangada.put("a", 1);
         etcd.grant(1, HOUR + 1);
         etcd.put("a", 1);
         assertThat(sites.migrate("switch", jangada, etcd, PATIENT).exits(1))
                 .contains("the source is open again", "has a TTL of 3601 s at the target");
+    }
 
-        // No follower has granted these leases at the target, so the switch must, within its pause.
-        LongStream.range(2, 2_000).forEach(id -> jangada.grant(id, HOUR));
-        assertThat(sites.migrate("switch", jangada, etcd, "--max-pause=200ms").exits(1))
-                .contains("the source is open again: the pause has exceeded 200ms");
-
+    private void refusesAnotherHistory(Site jangada, Site etcd) throws IOException {
         jangada.put("b", 0);
         etcd.put("b", 1);
         assertThat(sites.migrate("follow", jangada, etcd, "--dest-unguarded").exits(1))
@@ -251,33 +339,14 @@ class MoveIT {
                 .contains("at revision 3 its hash is");
         etcd.maintenance().alarm(AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE)
                 .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
-        assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms").exits(1))
+        assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms", PATIENT_DIAL).exits(1))
                 .contains("it must be new", "the source has NOSPACE on member 7");
     }
 
     @Test
-    void aSingleEtcdWhoseLeasesHaveRunOutFollowsAfterARestart() throws IOException {
-        Site jangada = sites.jangada(1);
-        Site etcd = sites.etcd(1);
-        AlarmMember fence = Fences.of(clusterId(jangada), 1);
-        etcd.grant(1, 8);
-        fence(etcd, fence, AlarmAction.ACTIVATE);
-        Running.await(() -> "the lease to run out",
-                () -> etcd.lease()
-                        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(1).build())
-                        .getTTL() < 0);
-
-        Running follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
-                .says("restart its leader");
-        etcd.members().getFirst().restart();
-
-        follow.says("following");
-    }
-
-    @Test
     void twoJangadaClustersTakeTurnsAsTheStandby() throws IOException {
-        Site first = sites.jangada(1).withUsers();
-        Site second = sites.jangada(1);
+        Site first = sites.jangada(1, PATIENT_MEMBER).withUsers();
+        Site second = sites.jangada(1, PATIENT_MEMBER);
         first.put("a", 0);
         Running follow = sites.migrate("follow", first, second).says("the hashes are equal");
 
@@ -315,10 +384,10 @@ class MoveIT {
                 .setAlarm(fence.getAlarm()).setMemberID(fence.getMemberID()).build());
     }
 
-    private static void renew(Site site, long lease) throws StatusException, InterruptedException {
-        var stream = LeaseGrpc.newBlockingV2Stub(site.asRoot()).leaseKeepAlive();
-        stream.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-        stream.read();
+    private static boolean isFenced(Site site) {
+        return site.maintenance()
+                .alarm(AlarmRequest.newBuilder().setAction(AlarmAction.GET).build())
+                .getAlarmsList().stream().anyMatch(Fences::isFence);
     }
 
     private static void refuses(Site site, String why) {

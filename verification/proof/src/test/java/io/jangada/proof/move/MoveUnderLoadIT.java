@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.mvcc.KeyValue;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,27 +18,32 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three etcd members with users, TLS and 1,000 leases move to three Jangada members and back, under load. Each lease holds a lock. The
- * test prints rates and pauses; docs/moving.md has them for {@code -Djangada.scale=full}.
+ * An etcd cluster with users, TLS and 1,000 leases moves to Jangada and back, under load. Each lease holds a lock. The test prints rates
+ * and pauses; docs/moving.md has them for {@code -Djangada.scale=full}, where each cluster has three members. Otherwise each has one, and
+ * {@code MoveKillsIT} moves three.
  */
 @Tag("thorough")
+@Tag("moves")
 class MoveUnderLoadIT {
     private static final boolean IS_FULL = Running.IS_FULL;
+    private static final int MEMBERS = IS_FULL ? 3 : 1;
     private static final int VALUE_BYTES = 10_000;
     private static final int KEYS = Integer.getInteger("jangada.keys", IS_FULL ? 100_000 : 2_000);
     private static final int RATE = Integer.getInteger("jangada.rate", IS_FULL ? 1_000 : 100);
     private static final int RATE_BACK = Integer.getInteger("jangada.rateBack",
             IS_FULL ? RATE : 20);
     private static final int LEASES = 1_000;
+    /** A shared machine promises no times, so only the full run has leases that can run out. */
+    private static final long TTL_SECONDS = IS_FULL ? 60 : 3_600;
     private static final String[] FLAGS = {"--quota-backend-bytes=4000000000",
         "--election-timeout=5000"};
 
     @Test
     void clientsLoseNoWriteNoEventAndNoLock(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-            throws IOException {
+            throws Exception {
         try (Sites sites = new Sites(folder)) {
-            Site etcd = sites.etcd(3, FLAGS).withUsers();
-            Site jangada = sites.jangada(3, FLAGS);
+            Site etcd = sites.etcd(MEMBERS, FLAGS).withUsers();
+            Site jangada = sites.jangada(MEMBERS, FLAGS);
             fill(etcd);
             List<KeyValue> locks = locks(etcd);
             try (Load load = new Load(etcd, jangada, LEASES)) {
@@ -65,7 +69,7 @@ class MoveUnderLoadIT {
             return PutRequest.newBuilder().setKey(bytes("data/" + i))
                     .setValue(ByteString.copyFrom(value));
         });
-        LongStream.rangeClosed(1, LEASES).forEach(id -> site.grant(id, 60));
+        LongStream.rangeClosed(1, LEASES).forEach(id -> site.grant(id, TTL_SECONDS));
         // As in etcd's locks, the oldest key of a name holds it. A second client waits for each.
         site.putAll(LEASES,
                 i -> PutRequest.newBuilder()
@@ -79,7 +83,7 @@ class MoveUnderLoadIT {
                 .setRangeEnd(bytes("lock0")).build()).getKvsList();
     }
 
-    private static void move(Sites sites, Site source, Site target, Load load) throws IOException {
+    private static void move(Sites sites, Site source, Site target, Load load) throws Exception {
         long begunNanos = System.nanoTime();
         long first = load.acknowledgedRevision();
         int pauseCount = load.pauses().size();
@@ -96,5 +100,6 @@ class MoveUnderLoadIT {
                 follow.exits(0), switched, seconds,
                 (load.acknowledgedRevision() - first) / seconds,
                 load.pauses().getLast().toMillis());
+        assertThat(target.renew(1, LEASES)).containsOnly(TTL_SECONDS);
     }
 }

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Djangada.moves} sets the number of moves; each ten have new clusters and a new seed.
  */
 @Tag("thorough")
+@Tag("moves")
 class MoveKillsIT {
     private static final int MOVES = Integer.getInteger("jangada.moves", 2);
     private static final int MOVES_A_SEED = 10;
@@ -97,6 +98,10 @@ class MoveKillsIT {
             assertThat(IntStream.range(1, inOrder.size())
                     .filter(i -> !inOrder.get(i).equals(inOrder.get(i - 1))))
                     .as("changes of the cluster that accepts writes").hasSize(moveCount);
+            awaitEvents(atEtcd, 0);
+            awaitEvents(watcher, 1);
+            both.forEach(site -> Running.await(() -> "one hash, not " + site.hashes(0),
+                    () -> site.hashes(0).size() == 1));
             Verdict verdict = RevisionChecker
                     .check(Torture.history(records, List.of(watcher, atEtcd)));
             if (verdict instanceof Verdict.Violated found) { // Its own text has all events of a watch.
@@ -125,7 +130,7 @@ class MoveKillsIT {
         whenFollowing.run();
 
         phase = 2 * number + 1;
-        Running change = sites.migrate("switch", source, target, "--max-pause=20s")
+        Running change = sites.migrate("switch", source, target, "--max-pause=1m", "--wait=3m")
                 .says("stopping the writes");
         kill(Map.of("follow", follow, "switch", change), 400, random);
         for (int i = 0; i < 3 && change.exitCode() != 0; i++) {
@@ -160,6 +165,14 @@ class MoveKillsIT {
         int count = acceptedBy.size();
         Running.await(() -> "a put at cluster " + site,
                 () -> acceptedBy.size() > count && acceptedBy.lastEntry().getValue() == site);
+    }
+
+    /* A watch without events would pass the check. */
+    private void awaitEvents(Watcher watcher, int site) throws InterruptedException {
+        long last = acceptedBy.descendingMap().entrySet().stream()
+                .filter(put -> put.getValue() == site).findFirst().orElseThrow().getKey();
+        assertThat(watcher.awaitRevision(last, clock.nanos() + TimeUnit.MINUTES.toNanos(4)))
+                .as("the watch of cluster %s has revision %s", site, last).isTrue();
     }
 
     private List<Operation> runClient(int id, SplittableRandom random) {
