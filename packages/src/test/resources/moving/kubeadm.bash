@@ -56,6 +56,9 @@ phase etcd local
 phase control-plane apiserver
 start_etcd
 start_api
+# The API server makes these objects after it is ready. They must not appear between two lists that the test compares.
+await kubectl get -n kube-system configmap/{extension-apiserver-authentication,kube-apiserver-legacy-service-account-token-tracking}
+await kubectl get service/kubernetes namespace/{default,kube-node-lease,kube-public}
 kubectl create configmap early
 
 # shellcheck disable=SC2034 # The page's commands use them.

@@ -3,6 +3,7 @@ set -euo pipefail
 trap '[ $? = 0 ] || tail -n 20 ./*.log' EXIT
 ip link set lo up
 export JANGADA_JAVA_OPTS=-XX:TieredStopAtLevel=1 JANGADA_COMMAND_TIMEOUT=60s JANGADA_DIAL_TIMEOUT=60s JANGADA_MAX_PAUSE=60s
+export JANGADA_WAIT=3m JANGADA_SAMPLE=1s
 
 # Prints the name of the one block that has these words, and marks it as used.
 block() {
@@ -21,7 +22,7 @@ await() {
   local end=$((SECONDS + 180))
   until "$@" &>await.log; do
     ((SECONDS < end))
-    sleep 0.2
+    sleep 0.5
   done
 }
 

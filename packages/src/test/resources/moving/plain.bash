@@ -6,6 +6,7 @@ ip address add 10.0.0.1/16 dev lo
 serve() {
   local host=$1
   shift
+  rm -f "$host.log" # The log of an earlier process has the awaited words too.
   "$@" --{listen,advertise}-client-urls="https://$host:2379" --{listen,initial-advertise}-peer-urls="http://$host:2380" \
     --initial-cluster="default=http://$host:2380" --cert-file=root.crt --key-file=root.key --trusted-ca-file=ca.crt --client-cert-auth &>"$host.log" &
   await grep 'ready to serve' "$host.log"
