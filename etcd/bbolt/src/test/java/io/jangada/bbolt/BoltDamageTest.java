@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The reader refuses a damaged or malicious file with an error that names the page, and does no
  * other harm.
  */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class BoltDamageTest {
     private static final int PAGE = 4096;

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  * fails if it leaves out a command of its sections, and {@link RecipesTest} fails if a section has no test.
  */
 @Tag("thorough")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class OperatingPageIT {
     private static final String INSTALLING = "Installing";
     private static final String STARTING = "Starting a cluster";

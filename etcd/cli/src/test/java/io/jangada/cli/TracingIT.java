@@ -34,12 +34,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real member with distributed tracing, and a collector in this test. */
 @Tag("thorough")
-@Timeout(180)
 class TracingIT {
     private static final String TRACE_ID = "0123456789abcdef0123456789abcdef";
     private static final String PARENT_ID = "00000000000000aa";

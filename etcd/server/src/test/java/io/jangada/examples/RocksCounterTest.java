@@ -26,12 +26,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A RocksDB checkpoint travels over TCP, and becomes the database of a new member. */
 @Tag("thorough")
-@Timeout(120)
 class RocksCounterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

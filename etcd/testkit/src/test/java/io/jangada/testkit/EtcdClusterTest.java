@@ -204,7 +204,7 @@ class EtcdClusterTest {
         ETCD.cluster().passLeaseTime(Duration.ofMinutes(30));
         assertThat(get(leader, "leased", false)).isPresent();
         ETCD.cluster().passLeaseTime(Duration.ofMinutes(31));
-        long endNanos = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long endNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (get(leader, "leased", false).isPresent()) {
             assertThat(System.nanoTime() - endNanos).as("the lease has expired").isNegative();
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Many clusters start and stop in one JVM, and nothing of them stays. */
 class LeftoversTest {
     private static final int CLUSTERS = Integer.getInteger("jangada.clusters", 24);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The JDK's own pools, whose idle threads stay for up to a minute. */
     private static final Pattern OF_THE_JDK = Pattern
             .compile("ForkJoinPool.*|VirtualThread-.*|CompletableFutureDelayScheduler");

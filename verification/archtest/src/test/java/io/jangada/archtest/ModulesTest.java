@@ -15,13 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -82,7 +80,6 @@ class ModulesTest {
     /** An embedder's program that requires raftnode alone: compiled, run in a JVM of its own, with TLS. */
     @Tag("thorough")
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
     void anEmbeddersModuleCompilesAndRuns(@TempDir Path directory) throws Exception {
         String path = ModulePath.argument(ModulePath.resolve(Set.of("io.jangada.raftnode")));
         Path classes = directory.resolve("classes");

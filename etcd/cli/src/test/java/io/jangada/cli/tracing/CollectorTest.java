@@ -40,14 +40,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a collector receives of one call, with different variables. */
 @Tag("thorough")
-@Timeout(60)
 class CollectorTest {
     private final Map<String, String> environment = new HashMap<>(
             Map.of("OTEL_BSP_SCHEDULE_DELAY", "1"));

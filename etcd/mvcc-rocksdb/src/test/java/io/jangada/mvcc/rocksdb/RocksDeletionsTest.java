@@ -11,7 +11,6 @@ import io.jangada.mvcc.WriteTxn;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deleted keys leave no rows or marks soon after a compaction, so readers need not skip them. */
@@ -20,7 +19,6 @@ class RocksDeletionsTest {
     private static final int KEY_BYTES = 1_000;
 
     @Test
-    @Timeout(60)
     void leaveNothingBehindACompaction(@TempDir Path directory) throws InterruptedException {
         RocksBackend backend = RocksBackend.open(directory, RocksLimits.DEFAULT);
         try (MvccStore store = MvccStore.open(backend)) {

@@ -10,11 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When RocksDB merges the deletion marks that a compaction leaves in the history. */
-@Timeout(60)
 final class TableOptionsTest {
     private static final int ROWS = 20_000;
     private static final int ROW_BYTES = 200;

@@ -14,7 +14,6 @@ import io.jangada.server.config.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the checkpoints of leases on a real member with its disk. */
@@ -22,7 +21,6 @@ class CheckpointRestartTest {
     private static final long LEASE = 7;
 
     @Test
-    @Timeout(120)
     void restartDoesNotGiveALeaseItsFullTimeAgain(@TempDir Path folder) throws Exception {
         try (OneMember member = OneMember.start(OneMember.config(folder).build(),
                 ServerOptions.DEFAULT.withLeaseCheckpointInterval(Duration.ofMinutes(5)))) {

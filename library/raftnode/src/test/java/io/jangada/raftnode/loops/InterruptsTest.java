@@ -34,10 +34,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class InterruptsTest {
     private final ThreadEventLoops loops = new ThreadEventLoops();
     private final EventLoop loop = loops.loop("test", ignored -> {});

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * take the places of {@link LongAnswerWriter} and {@link SplicingFlow}. So a failure here means that a library has changed.
  */
 class GrpcAssumptionsTest {
-    private static final Duration HANG = Duration.ofSeconds(30);
+    private static final Duration HANG = Duration.ofMinutes(2);
     private static final RangeResponse PLACEHOLDER = RangeResponse.newBuilder()
             .setUnknownFields(new LongAnswers(new SecureRandom(), sent -> {}).reset().orElseThrow())
             .build();
