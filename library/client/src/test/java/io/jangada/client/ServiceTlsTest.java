@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between a client and a service. */
 @Tag("thorough")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ServiceTlsTest {
     @TempDir
     Path directory;

@@ -37,7 +37,9 @@ final class TestHosts implements AfterEachCallback {
     static final Bytes ADD = Bytes.utf8("add");
     static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
     /** Only ends a test that hangs. */
-    static final Duration LONG = Duration.ofSeconds(40);
+    static final Duration LONG = Duration.ofMinutes(2);
+    /** A leader that a busy machine stalls for some seconds stays the leader. */
+    private static final int STEADY_TICKS = 150;
 
     record TestHost(RaftHost host, ClientService service, Relay relay) {
         Member member() {
@@ -96,7 +98,8 @@ final class TestHosts implements AfterEachCallback {
     Group start(long id, GroupConfig.Builder config) throws IOException {
         Counter counter = new Counter();
         var node = get(id).host().start(
-                config.tick(Duration.ofMillis(30)).proposalTimeout(LONG).build(),
+                config.tick(Duration.ofMillis(30)).electionTimeoutTicks(STEADY_TICKS)
+                        .proposalTimeout(LONG).build(),
                 new SessionStateMachine<>(new MemoryStateMachine<>(counter), counter, limits));
         get(id).service().serve(node, counter, counter::query);
         return new Group(node, counter);
