@@ -37,7 +37,7 @@ final class ApplyThreadsTest {
         cluster.journal(1).whenNextApplied(
                 () -> groups.forEach(one -> tryForASecond(one.node().propose(LINE))));
 
-        cluster.propose(1, "slow");
+        cluster.write(1, "slow");
 
         assertThat(completed).containsExactly(false, othersGoOn, othersGoOn, othersGoOn);
         cluster.await(() -> cluster.journal(1).lines().equals(List.of("slow", "line")),
@@ -233,10 +233,11 @@ final class ApplyThreadsTest {
 
     private void addLearner(Count state) {
         write(1);
-        cluster.result(cluster.node(1).membership().addLearner(new Member(2, List.of())));
+        cluster.succeed(cluster.node(1).membership().addLearner(new Member(2, List.of())));
         cluster.await(() -> state.count == 1, "the first restore");
     }
 
+    /* Some tests stop the member during these proposals. */
     private void write(int count) {
         for (int i = 0; i < count; i++) {
             cluster.propose(1, "line");

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.network.Courier;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Message;
@@ -208,6 +210,18 @@ final class Cluster {
     <T> T result(CompletableFuture<T> future) {
         await(future::isDone, "a future's end");
         return future.join();
+    }
+
+    /** Waits for a proposal, a read, a transfer or a change of members that must succeed. A refusal is a value, and so throws nothing. */
+    void succeed(CompletableFuture<?> future) {
+        assertThat(result(future)).isInstanceOfAny(ProposalResult.Applied.class,
+                QueryResult.Answered.class, TransferResult.Transferred.class,
+                ChangeResult.Done.class);
+    }
+
+    /** Proposes a line that the member must apply. */
+    void write(long id, String line) {
+        succeed(node(id).propose(Journal.line(line)));
     }
 
     ProposalResult<Integer> propose(long id, String line) {

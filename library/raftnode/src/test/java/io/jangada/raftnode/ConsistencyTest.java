@@ -40,7 +40,7 @@ class ConsistencyTest {
     private static long followerWithA(Cluster cluster) {
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         cluster.await(() -> cluster.journal(follower).lines().size() == 1, "applied");
         return follower;
     }
@@ -51,7 +51,7 @@ class ConsistencyTest {
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
         cluster.await(() -> cluster.node(follower).status().leader() == leader, "follows");
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
 
         CompletableFuture<QueryResult<List<String>>> asked = ask(cluster, follower,
                 Consistency.LINEARIZABLE);
@@ -62,7 +62,7 @@ class ConsistencyTest {
     @Test
     void aQueryRunsOnTheApplyLoop() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
         List<Consistency> all = List.of(Consistency.LINEARIZABLE, Consistency.atLeast(0),
                 Consistency.within(SECOND));
         for (Consistency how : all) {
@@ -75,7 +75,7 @@ class ConsistencyTest {
     @Test
     void queryThatThrowsFailsOnlyItsOwnFuture() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
         CompletableFuture<QueryResult<String>> asked = cluster.node(1).read(
                 Consistency.LINEARIZABLE, () -> {
                     throw new IllegalStateException("the query's own");
@@ -110,7 +110,7 @@ class ConsistencyTest {
     @Test
     void aReadThatWaitsForAnIndexInVainIsRefused() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
         CompletableFuture<QueryResult<List<String>>> asked = ask(cluster, 1,
                 Consistency.atLeast(1_000));
         assertThat(cluster.node(1).status().pendingReads()).isEqualTo(1);
@@ -124,7 +124,7 @@ class ConsistencyTest {
     @Test
     void aReadThatWaitsIsRefusedWhenTheGroupStops() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
         CompletableFuture<QueryResult<List<String>>> waits = ask(cluster, 1,
                 Consistency.atLeast(1_000));
         cluster.loops.runFor(INSTANT);
@@ -143,10 +143,10 @@ class ConsistencyTest {
     void aMemberThatIsCutOffServesStaleReadsForAsLongAsTheyMayLag() throws Exception {
         Cluster cluster = Cluster.of(3);
         long follower = followerWithA(cluster);
-        cluster.result(ask(cluster, follower, Consistency.LINEARIZABLE));
+        cluster.succeed(ask(cluster, follower, Consistency.LINEARIZABLE));
         cluster.hub.isolate(follower);
         long leader = cluster.leader();
-        cluster.propose(leader, "b");
+        cluster.write(leader, "b");
         cluster.loops.runFor(Duration.ofMillis(900));
 
         CompletableFuture<QueryResult<List<String>>> inTime = ask(cluster, follower,
@@ -168,10 +168,10 @@ class ConsistencyTest {
     void aReadThatMayNotLagAsMuchAsThisMemberDoesAsksTheLeader() throws Exception {
         Cluster cluster = Cluster.of(3);
         long follower = followerWithA(cluster);
-        cluster.result(ask(cluster, follower, Consistency.LINEARIZABLE));
+        cluster.succeed(ask(cluster, follower, Consistency.LINEARIZABLE));
         long leader = cluster.leader();
         cluster.hub.cut(leader, follower);
-        cluster.propose(leader, "b");
+        cluster.write(leader, "b");
         cluster.loops.runFor(Duration.ofMillis(500));
         cluster.hub.heal();
 
@@ -185,7 +185,7 @@ class ConsistencyTest {
     void readsThatGoOnKeepTheMemberFresh() throws Exception {
         Cluster cluster = Cluster.of(3);
         long follower = followerWithA(cluster);
-        cluster.result(ask(cluster, follower, Consistency.LINEARIZABLE));
+        cluster.succeed(ask(cluster, follower, Consistency.LINEARIZABLE));
         for (int i = 0; i < 100; i++) {
             cluster.loops.runFor(Duration.ofMillis(100));
             CompletableFuture<QueryResult<List<String>>> asked = ask(cluster, follower,
@@ -199,7 +199,7 @@ class ConsistencyTest {
     void aLeaderWithALeaseAnswersWithoutAskingAnybody() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.readOnly(ReadOnlyMode.LEASE));
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         cluster.loops.runFor(SECOND);
         cluster.hub.isolate(leader);
         CompletableFuture<QueryResult<List<String>>> leased = ask(cluster, leader,
@@ -219,7 +219,7 @@ class ConsistencyTest {
     void aLeaderWhoseMachineWasSuspendedAsksAQuorum() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.readOnly(ReadOnlyMode.LEASE));
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         cluster.loops.runFor(SECOND);
         cluster.hub.isolate(leader);
         cluster.loops.suspend(SECOND);
@@ -237,7 +237,7 @@ class ConsistencyTest {
     void aMemberWhoseMachineWasSuspendedDoesNotKnowHowFarItLags() throws Exception {
         Cluster cluster = Cluster.of(3);
         long follower = followerWithA(cluster);
-        cluster.result(ask(cluster, follower, Consistency.LINEARIZABLE));
+        cluster.succeed(ask(cluster, follower, Consistency.LINEARIZABLE));
         cluster.hub.isolate(follower);
         cluster.loops.suspend(SECOND);
         CompletableFuture<QueryResult<List<String>>> recent = ask(cluster, follower,

@@ -21,7 +21,9 @@ class CrashContractTest {
     void initializeApplyAndApplyConfChangeNeedNotBeDurable() throws IOException {
         DiskGroup group = new DiskGroup();
         DiskGroup.Peer third = group.peers.get((int) group.lagging.id % 3);
-        group.result(group.leader.node().membership().addLearner(new Member(4, List.of())));
+        assertThat(
+                group.result(group.leader.node().membership().addLearner(new Member(4, List.of()))))
+                .isInstanceOf(ChangeResult.Done.class);
         group.await(() -> third.journal.at.confState().learners().contains(4L));
         AppliedState before = third.journal.at;
 

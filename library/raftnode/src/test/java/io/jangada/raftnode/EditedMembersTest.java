@@ -34,7 +34,7 @@ class EditedMembersTest {
     @BeforeEach
     void beginAlone() throws IOException {
         start(1, 1);
-        cluster.propose(cluster.awaitLeader(), "first");
+        cluster.write(cluster.awaitLeader(), "first");
         cluster.stop(1);
     }
 
@@ -63,8 +63,8 @@ class EditedMembersTest {
     void originalMemberThatStartsLastLogsThatThereAreTwoGroups() throws IOException {
         start(2, 3);
         start(3, 3);
-        cluster.propose(cluster.awaitLeader(), "another");
-        cluster.propose(cluster.leader(), "and another");
+        cluster.write(cluster.awaitLeader(), "another");
+        cluster.write(cluster.leader(), "and another");
         try (LogLines lines = new LogLines()) {
             start(1, 3);
             cluster.loops.runFor(WHILE);

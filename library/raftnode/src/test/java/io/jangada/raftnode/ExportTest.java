@@ -108,7 +108,7 @@ class ExportTest {
         open(hub, 2, new MemoryDisk()).start(config(GroupStart.JOIN, 1, 2), second);
         assertThat(old.result(node.membership().addVoter(new Member(2, List.of()), Cluster.LONG)))
                 .isInstanceOf(ChangeResult.Done.class);
-        old.result(node.propose(Journal.line("new")));
+        old.succeed(node.propose(Journal.line("new")));
 
         acknowledged.add("new");
         old.await(() -> second.lines().equals(acknowledged), "all writes on the second member");

@@ -96,7 +96,7 @@ class GroupLimitsTest {
             throw new AssertionError(thrown);
         }).schedule(() -> during.add(condition.inside()), Duration.ofMinutes(9).toNanos());
         cluster.stalls.forcesTake(follower, Duration.ofMinutes(10));
-        cluster.propose(leader, "x");
+        cluster.write(leader, "x");
         cluster.stalls.forcesTake(follower, Duration.ZERO);
         cluster.await(() -> cluster.journal(follower).lines().size() == 1, "it goes on");
         assertThat(during.getFirst().join().openAppendCount()).isBetween(GroupLog.OPEN_MAX,
@@ -160,7 +160,7 @@ class GroupLimitsTest {
         long away = leader % 3 + 1;
         cluster.crash(away);
         for (int i = 0; i < 10; i++) {
-            cluster.propose(leader, "line " + i);
+            cluster.write(leader, "line " + i);
         }
         List<Integer> counts = new ArrayList<>();
         cluster.overhears = message -> {

@@ -32,7 +32,7 @@ class HostOverviewTest {
         for (long group = 1; group <= 12; group++) {
             three.run(group == 1 ? 20 : 10);
             try (LogLines log = new LogLines()) {
-                three.cluster.result(
+                three.cluster.succeed(
                         three.node(1, group).transferLeadership(three.leader(group) % 3 + 1));
                 three.run(1);
                 assertThat(log.beginningWith("leader changed")).hasSizeGreaterThanOrEqualTo(3);
@@ -69,7 +69,7 @@ class HostOverviewTest {
         });
         try (LogLines log = new LogLines()) {
             fleet.cluster.stalls.forcesTake(1, Duration.ofSeconds(2));
-            fleet.cluster.result(fleet.node(1, 1).propose(Journal.line("slow")));
+            fleet.cluster.succeed(fleet.node(1, 1).propose(Journal.line("slow")));
 
             assertThat(log.beginningWith("the disk is slow")).hasSize(1);
             assertThat(told).containsExactly(Duration.ofMillis(500));

@@ -48,7 +48,8 @@ final class LaggingGroupsTest {
         assertThat(led).allMatch(one -> one.journal().lines().isEmpty());
         other.leave();
         cluster.loops.runFor(Duration.ofMillis(1));
-        assertThat(results).allMatch(CompletableFuture::isDone);
+        assertThat(results).allMatch(
+                result -> result.isDone() && result.join() instanceof ProposalResult.Applied);
         assertThat(led).allMatch(one -> one.journal().lines().size() == 1);
     }
 
@@ -127,7 +128,7 @@ final class LaggingGroupsTest {
     @Test
     void aHostWhoseDiskIsFarBehindTakesNoEntriesForAnyGroup() throws IOException {
         Cluster cluster = start(3);
-        cluster.result(led.getFirst().node().propose(Journal.line(LARGE)));
+        cluster.succeed(led.getFirst().node().propose(Journal.line(LARGE)));
         cluster.loops.runFor(Duration.ofSeconds(1));
         RaftNode<Integer> follower = cluster.node(2);
         WalWriter writer = follower.votingGroup().parts().host().writer();

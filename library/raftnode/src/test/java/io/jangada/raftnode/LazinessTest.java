@@ -161,7 +161,7 @@ class LazinessTest {
     void aFutureLeaderLearnsTheCommitBeforeItIsToldToCampaign() {
         propose(leader, "line", 3);
         long commit = cluster.node(leader).status().commit();
-        cluster.result(cluster.node(leader).transferLeadership(follower));
+        cluster.succeed(cluster.node(leader).transferLeadership(follower));
         assertThat(sent.stream().takeWhile(message -> !(message instanceof Message.TimeoutNow)))
                 .anyMatch(message -> message instanceof Message.AppendRequest append
                         && append.to() == follower && append.commit() == commit);

@@ -74,7 +74,7 @@ class LeaderPrioritiesTest {
     @Test
     void aMemberWhoseStateMachineLagsDoesNotLead() {
         cluster.stalls.stallApplies(3, true);
-        cluster.result(fleet.node(1, 1).propose(Journal.line("waits")));
+        cluster.succeed(fleet.node(1, 1).propose(Journal.line("waits")));
         fleet.priorities(1, Map.of(3L, 1));
         assertThat(fleet.transfersIn(10)).isZero();
 
@@ -116,7 +116,7 @@ class LeaderPrioritiesTest {
     @Test
     void aTransferByTheApplicationHoldsForHalfAMinute() {
         fleet.priorities(1, Map.of(1L, 1));
-        cluster.result(fleet.node(1, 1).transferLeadership(2));
+        cluster.succeed(fleet.node(1, 1).transferLeadership(2));
         assertThat(fleet.transfersIn(29)).isZero();
 
         fleet.run(40);
@@ -126,7 +126,7 @@ class LeaderPrioritiesTest {
     @Test
     void theMemberWithTheHighestPriorityCanBeRemoved() {
         fleet.priorities(1, Map.of(1L, 1));
-        cluster.result(fleet.node(1, 1).membership().remove(1));
+        cluster.succeed(fleet.node(1, 1).membership().remove(1));
 
         assertThat(fleet.transfersIn(70)).isZero();
         assertThat(fleet.node(2, 1).status().confState().voters()).containsExactly(2L, 3L);

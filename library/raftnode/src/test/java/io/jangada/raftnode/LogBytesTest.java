@@ -30,7 +30,7 @@ final class LogBytesTest {
         Cluster cluster = Cluster.of(3, group -> group.limits(limits()));
         for (int i = 0; i < 400; i++) {
             long leader = cluster.awaitLeader();
-            cluster.propose(leader, i + " " + LARGE);
+            cluster.write(leader, i + " " + LARGE);
             RaftStatus status = cluster.node(leader).status();
             long kept = status.applied() - status.firstIndex() + 1;
             // A snapshot is being made while the next few entries come.
@@ -58,12 +58,12 @@ final class LogBytesTest {
         Journal journal = cluster.journal(leader);
         cluster.crash(away);
         for (int i = 0; i < 50; i++) {
-            cluster.propose(leader, "line");
+            cluster.write(leader, "line");
         }
         List<Long> kept = new ArrayList<>();
         journal.whenNextWritten(() -> {
             for (int i = 0; i < 300; i++) {
-                cluster.propose(leader, LARGE);
+                cluster.write(leader, LARGE);
                 kept.add(cluster.logBytes(leader));
             }
         });
@@ -82,7 +82,7 @@ final class LogBytesTest {
         }
         cluster.awaitLeader();
         for (int i = 0; i < 400; i++) {
-            cluster.propose(1, LARGE);
+            cluster.write(1, LARGE);
         }
         assertThat(cluster.node(1).status().firstIndex()).isEqualTo(2);
         assertThat(cluster.logBytes(1)).isGreaterThan(400L * LARGE.length());
@@ -97,10 +97,10 @@ final class LogBytesTest {
         }
         long leader = cluster.awaitLeader();
         long away = leader % 3 + 1;
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
         cluster.stop(away);
         for (int i = 0; i < 80; i++) {
-            cluster.propose(leader, LARGE);
+            cluster.write(leader, LARGE);
         }
 
         cluster.loops.runFor(Duration.ofSeconds(5));
@@ -130,7 +130,7 @@ final class LogBytesTest {
         });
 
         for (int i = 0; i < 800; i++) {
-            cluster.propose(1, LARGE);
+            cluster.write(1, LARGE);
         }
 
         long lastGap = taken.getLast().index() - taken.get(taken.size() - 2).index();
@@ -142,10 +142,10 @@ final class LogBytesTest {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long away = leader % 3 + 1;
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
         cluster.crash(away);
         for (int i = 0; i < 150; i++) {
-            cluster.propose(cluster.awaitLeader(), i + " " + LARGE);
+            cluster.write(cluster.awaitLeader(), i + " " + LARGE);
         }
         assertThat(cluster.node(cluster.leader()).status().firstIndex()).isLessThan(5);
         Cluster.Running back = cluster.start(away, GroupStart.NEW);

@@ -129,7 +129,7 @@ class MemberAddressesTest {
                 cluster.node(leader).membership().addVoter(FOURTH, A_WHILE)))
                 .isInstanceOf(ChangeResult.Done.class);
         for (int i = 0; i < 20; i++) {
-            cluster.propose(leader, "line " + i);
+            cluster.write(leader, "line " + i);
         }
         cluster.start(5, GroupStart.JOIN);
         assertThat(cluster.result(cluster.node(cluster.awaitLeader()).membership()
@@ -148,7 +148,7 @@ class MemberAddressesTest {
                 cluster.node(leader).membership().addVoter(FOURTH, A_WHILE)))
                 .isInstanceOf(ChangeResult.Done.class);
         for (int i = 0; i < 20; i++) {
-            cluster.propose(leader, "line " + i);
+            cluster.write(leader, "line " + i);
         }
         long follower = leader % 3 + 1;
         cluster.await(() -> cluster.node(follower).status().firstIndex() > 15, "log cut");

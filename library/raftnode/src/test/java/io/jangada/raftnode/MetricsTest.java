@@ -61,7 +61,7 @@ class MetricsTest {
         cluster.awaitLeader();
         int before = told.forces;
         for (int i = 0; i < 30; i++) {
-            cluster.propose(1, "line " + i);
+            cluster.write(1, "line " + i);
         }
         assertThat(told.forces - before).isGreaterThanOrEqualTo(30);
         assertThat(told.leaders).containsExactly(1L);
@@ -77,13 +77,13 @@ class MetricsTest {
         }
         cluster.awaitLeader();
         cluster.await(() -> cluster.node(1).status().leader() != 0, "follows");
-        cluster.propose(1, "a");
+        cluster.write(1, "a");
         cluster.hub.isolate(1);
         CompletableFuture<?> unusedLost = cluster.node(1).propose(Journal.line("b"));
         cluster.loops.runFor(Duration.ofSeconds(8));
         assertThat(told.proposals).first().isEqualTo("APPLIED 0");
         assertThat(told.proposals).hasSize(2);
-        cluster.propose(1, "c");
+        assertThat(cluster.propose(1, "c")).isInstanceOf(ProposalResult.Refused.class);
         assertThat(told.proposals).last().isEqualTo("REFUSED 7");
     }
 
@@ -94,7 +94,7 @@ class MetricsTest {
         cluster.start(1, GroupStart.NEW);
         cluster.start(2, GroupStart.NEW);
         for (int i = 0; i < 30; i++) {
-            cluster.propose(cluster.awaitLeader(), "line " + i);
+            cluster.write(cluster.awaitLeader(), "line " + i);
         }
         cluster.start(3, GroupStart.NEW);
         cluster.await(() -> cluster.journal(3).lines().size() == 30, "caught up");
@@ -125,7 +125,7 @@ class MetricsTest {
             recording.start();
             Cluster cluster = Cluster.of(1, group -> group.snapshotCount(5).catchUpEntries(0));
             for (int i = 0; i < 7; i++) {
-                cluster.propose(cluster.awaitLeader(), "line " + i);
+                cluster.write(cluster.awaitLeader(), "line " + i);
             }
             cluster.loops.runFor(Duration.ofSeconds(1));
             recording.stop();

@@ -93,7 +93,7 @@ class OneCallMembershipTest {
     void aVoterIsAddedAsALearnerFirstAndThroughAJointConfiguration() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         List<ConfState> seen = new ArrayList<>();
         cluster.node(leader).addObserver(new RaftObserver() {
             @Override
@@ -120,7 +120,7 @@ class OneCallMembershipTest {
     void twoVotersAreAddedOneAfterTheOther() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         for (long id = 4; id <= 5; id++) {
             cluster.start(id, GroupStart.JOIN);
             assertThat(cluster.result(membership(cluster, leader).addVoter(member(id), WITHIN)))
@@ -185,7 +185,7 @@ class OneCallMembershipTest {
     void aDeadMemberIsReplacedInOneJointChange() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         long dead = follower(cluster, leader);
         cluster.crash(dead);
         cluster.start(4, GroupStart.JOIN);
@@ -208,7 +208,7 @@ class OneCallMembershipTest {
     void aLeaderThatIsRemovedAndDoesNotHearOfItIsAnswered() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
-        cluster.propose(old, "a");
+        cluster.write(old, "a");
         cluster.loses = parcel -> parcel.to() == old
                 && cluster.node(old).status().confState().learners().contains(old);
         CompletableFuture<ChangeResult> removal = membership(cluster, old).remove(old);
@@ -227,7 +227,7 @@ class OneCallMembershipTest {
     void aLeaderThatIsRemovedHandsOverFirst() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
-        cluster.propose(old, "a");
+        cluster.write(old, "a");
         long term = cluster.node(old).status().term();
         assertThat(cluster.result(membership(cluster, old).remove(old)))
                 .isInstanceOf(ChangeResult.Done.class);
@@ -256,7 +256,7 @@ class OneCallMembershipTest {
     @Test
     void theLastVoterStays() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
         assertRefused(cluster.result(membership(cluster, 1).remove(1)),
                 ChangeRefusal.WOULD_LOSE_QUORUM);
         assertThat(cluster.propose(1, "b")).isInstanceOf(ProposalResult.Applied.class);

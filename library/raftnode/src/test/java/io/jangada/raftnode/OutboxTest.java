@@ -26,7 +26,7 @@ class OutboxTest {
         cluster = Cluster.of(3);
         leader = cluster.awaitLeader();
         follower = leader % 3 + 1;
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
         cluster.loops.runFor(Duration.ofSeconds(1));
         cluster.overhears = message -> {
             if (message instanceof Message.AppendRequest append && append.entries().isEmpty()) {
@@ -41,8 +41,8 @@ class OutboxTest {
 
     /** Two proposals without a pause. */
     private void beginBurst() {
-        cluster.propose(leader, "one");
-        cluster.propose(leader, "two");
+        cluster.write(leader, "one");
+        cluster.write(leader, "two");
         notices.clear();
     }
 
@@ -51,7 +51,7 @@ class OutboxTest {
         beginBurst();
         int before = applied(follower);
         for (int i = 0; i < 100; i++) {
-            cluster.propose(leader, "line " + i);
+            cluster.write(leader, "line " + i);
         }
         cluster.loops.runFor(HELD.dividedBy(2));
         assertThat(notices).isEmpty();
@@ -70,7 +70,7 @@ class OutboxTest {
 
     @Test
     void aCommitAfterAPauseIsToldAtOnce() {
-        cluster.propose(leader, "line");
+        cluster.write(leader, "line");
         cluster.loops.runFor(Duration.ofNanos(1));
         assertThat(applied(follower)).isEqualTo(applied(leader));
     }
@@ -79,7 +79,7 @@ class OutboxTest {
     void aFollowerDoesNotAnswerACommitNotice() {
         List<Message> sent = new ArrayList<>();
         cluster.overhears = sent::add;
-        cluster.propose(leader, "line");
+        cluster.write(leader, "line");
         cluster.loops.runFor(HELD);
         assertThat(sent).filteredOn(Message.AppendRequest.class::isInstance).hasSize(4);
         assertThat(sent).filteredOn(Message.AppendResponse.class::isInstance).hasSize(2);

@@ -76,7 +76,7 @@ class PagedRecoveryTest {
         run(20);
         loses = message -> false;
         assertThat(votingCount(3)).isEqualTo(5);
-        cluster.result(leader(4).transferLeadership(3));
+        cluster.succeed(leader(4).transferLeadership(3));
         write(4);
         assertThat(node(3, 4).status().isLeader()).isTrue();
     }

@@ -71,7 +71,7 @@ class RaftNodeTest {
             cluster.start(leader, GroupStart.NEW);
         }
         cluster.awaitLeader();
-        cluster.propose(cluster.leader(), "end");
+        cluster.write(cluster.leader(), "end");
         for (long id = 1; id <= 3; id++) {
             Journal journal = cluster.journal(id);
             cluster.await(() -> journal.lines().contains("end"), "caught up");
@@ -108,7 +108,7 @@ class RaftNodeTest {
         for (long id = 1; id <= 3; id++) {
             cluster.start(id, GroupStart.NEW);
         }
-        cluster.propose(cluster.awaitLeader(), "end");
+        cluster.write(cluster.awaitLeader(), "end");
         for (long id = 1; id <= 3; id++) {
             Journal journal = cluster.journal(id);
             cluster.await(() -> journal.lines().size() == 21, "all lines again");
@@ -120,10 +120,10 @@ class RaftNodeTest {
         Cluster cluster = Cluster.of(3, group -> group.snapshotCount(20).catchUpEntries(5));
         long leader = cluster.awaitLeader();
         long away = leader % 3 + 1;
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
         cluster.crash(away);
         for (int i = 0; i < 100; i++) {
-            cluster.propose(cluster.awaitLeader(), "line " + i);
+            cluster.write(cluster.awaitLeader(), "line " + i);
         }
         long first = cluster.node(cluster.leader()).status().firstIndex();
         assertThat(first).isGreaterThan(50);
@@ -141,7 +141,7 @@ class RaftNodeTest {
         assertThat(back.journal().lines())
                 .isEqualTo(cluster.journal(cluster.leader()).lines());
 
-        cluster.propose(cluster.awaitLeader(), "after");
+        cluster.write(cluster.awaitLeader(), "after");
         cluster.crash(away);
         Cluster.Running again = cluster.start(away, GroupStart.NEW);
         cluster.await(() -> again.journal().lines().size() == 102, "recovered from file and log");
@@ -179,7 +179,7 @@ class RaftNodeTest {
 
     private static void write(Cluster cluster, long leader, int count) {
         for (int i = 0; i < count; i++) {
-            cluster.propose(leader, "line");
+            cluster.write(leader, "line");
         }
     }
 
@@ -198,7 +198,9 @@ class RaftNodeTest {
         cluster.journal(1).whenNextWritten(() -> {
             throw mistake;
         });
-        write(cluster, leader, 10);
+        for (int i = 0; i < 10; i++) {
+            cluster.propose(leader, "line"); // The member stops during one of them.
+        }
         assertThat(failures).containsExactly(mistake);
     }
 
@@ -209,7 +211,7 @@ class RaftNodeTest {
         long away = leader % 3 + 1;
         cluster.crash(away);
         for (int i = 0; i < 50; i++) {
-            cluster.propose(leader, "x".repeat(10_000));
+            cluster.write(leader, "x".repeat(10_000));
         }
         Cluster.Running back = cluster.start(away, GroupStart.NEW);
         MemoryDisk disk = cluster.disk(away);
@@ -230,7 +232,7 @@ class RaftNodeTest {
         Journal kept = cluster.journal(away).keepState();
         cluster.crash(away);
         for (int i = 0; i < 50; i++) {
-            cluster.propose(leader, "x".repeat(10_000));
+            cluster.write(leader, "x".repeat(10_000));
         }
         cluster.start(away, GroupStart.NEW, kept);
         MemoryDisk disk = cluster.disk(away);
@@ -260,9 +262,9 @@ class RaftNodeTest {
 
         cluster.loses = parcel -> parcel.from() == away || parcel.to() == away;
         long next = away % 3 + 1; // The leader would keep its log for a member that it sent a snapshot.
-        cluster.result(cluster.node(leader).transferLeadership(next));
+        cluster.succeed(cluster.node(leader).transferLeadership(next));
         for (int i = 0; i < 50; i++) {
-            cluster.propose(next, "x".repeat(10_000));
+            cluster.write(next, "x".repeat(10_000));
         }
         MemoryDisk disk = cluster.disk(away);
         disk.capacityBytes(Long.MAX_VALUE - disk.freeBytes(SNAPSHOTS) + 600_000);
@@ -295,7 +297,7 @@ class RaftNodeTest {
         cluster.journal(follower).whenNextWritten(() -> {
             cluster.loses = parcel -> parcel.from() == follower || parcel.to() == follower;
             for (int i = 0; i < 30; i++) {
-                cluster.propose(leader, "meanwhile " + i);
+                cluster.write(leader, "meanwhile " + i);
             }
             cluster.stalls.forcesTake(follower, TIMEOUT); // Stalls the leader's snapshot.
             cluster.loses = parcel -> false;
@@ -303,7 +305,7 @@ class RaftNodeTest {
             cluster.stalls.forcesTake(follower, Duration.ZERO);
         });
         for (int i = 0; i < 20; i++) {
-            cluster.propose(leader, "before " + i);
+            cluster.write(leader, "before " + i);
         }
         cluster.await(() -> cluster.journal(follower).lines().size() == 50, "all applied");
         assertThat(cluster.node(follower).status().stopped()).isFalse();
@@ -318,7 +320,7 @@ class RaftNodeTest {
         long away = cluster.awaitLeader() % 3 + 1;
         cluster.crash(away);
         for (int i = 0; i < 50; i++) {
-            cluster.propose(cluster.awaitLeader(), "line " + i);
+            cluster.write(cluster.awaitLeader(), "line " + i);
         }
         int broken = 0;
         for (long id : cluster.running.keySet()) {
@@ -337,7 +339,7 @@ class RaftNodeTest {
     void aMemberJoinsByChangeOfMembership() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         cluster.start(4, GroupStart.JOIN);
         ConfChange change = new ConfChange.V1(0,
                 new ConfChangeSingle(ConfChangeType.ADD_NODE, 4), Bytes.utf8("fourth"));
@@ -393,7 +395,7 @@ class RaftNodeTest {
                 result -> result.equals(
                         new MembershipResult.Refused(DropReason.NO_LEADER, leader)));
         cluster.hub.heal();
-        cluster.propose(follower, "b");
+        cluster.write(follower, "b");
         assertThat(cluster.journal(follower).lines()).containsExactly("b");
     }
 
@@ -409,7 +411,7 @@ class RaftNodeTest {
                         DropReason.NO_LEADER, true, 0)));
 
         cluster.start(2, GroupStart.NEW);
-        cluster.propose(cluster.awaitLeader(), "later");
+        cluster.write(cluster.awaitLeader(), "later");
         assertThat(cluster.journal(cluster.leader()).lines()).containsExactly("later");
     }
 
@@ -418,7 +420,7 @@ class RaftNodeTest {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             reads.add(cluster.node(follower).readIndex());
@@ -434,7 +436,7 @@ class RaftNodeTest {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         List<Runnable> reader = new ArrayList<>();
         CompletableFuture<ReadResult> read = cluster.node(follower).readIndex(reader::add);
         cluster.await(() -> !reader.isEmpty(), "a task for the reader");
@@ -448,7 +450,7 @@ class RaftNodeTest {
     void anIsolatedLeaderServesNoStaleRead() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
-        cluster.propose(old, "before");
+        cluster.write(old, "before");
         cluster.hub.isolate(old);
         CompletableFuture<ReadResult> stale = cluster.node(old).readIndex();
         cluster.await(() -> cluster.leader() != old && cluster.leader() != 0, "a new leader");
@@ -464,7 +466,7 @@ class RaftNodeTest {
     void aFailedForceStopsTheMemberAndAcknowledgesNothing() throws Exception {
         Cluster cluster = Cluster.of(1);
         cluster.awaitLeader();
-        cluster.propose(1, "good");
+        cluster.write(1, "good");
         List<Throwable> failures = new ArrayList<>();
         RaftObserver observer = new RaftObserver() {
             @Override
@@ -493,7 +495,7 @@ class RaftNodeTest {
     void aHundredProposalsThatWaitNeedOneForce() throws Exception {
         Cluster cluster = Cluster.of(1);
         cluster.awaitLeader();
-        cluster.propose(1, "warm");
+        cluster.write(1, "warm");
         long before = cluster.running(1L).host().forces();
         int batches = cluster.journal(1).batches();
         List<CompletableFuture<ProposalResult<Integer>>> all = new ArrayList<>();
@@ -511,7 +513,7 @@ class RaftNodeTest {
     void leadershipIsHandedOver() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
-        cluster.propose(old, "a");
+        cluster.write(old, "a");
         long target = old % 3 + 1;
         assertThat(cluster.result(cluster.node(old).transferLeadership(target)))
                 .isEqualTo(new TransferResult.Transferred(target));
@@ -558,7 +560,7 @@ class RaftNodeTest {
     void aStoppingLeaderHandsOver() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
-        cluster.propose(old, "a");
+        cluster.write(old, "a");
         long term = cluster.node(old).status().term();
 
         assertThat(cluster.stop(old)).isLessThan(ONE_TICK);
@@ -573,7 +575,7 @@ class RaftNodeTest {
     void aLeaderThatHasYetToHearItsFollowersAgainHandsOverToo() throws Exception {
         Cluster cluster = Cluster.of(3, group -> group.heartbeatTicks(3));
         long old = cluster.awaitLeader();
-        cluster.propose(old, "a");
+        cluster.write(old, "a");
         while (hearsFollowers(cluster, old)) {
             cluster.loops.runFor(ONE_TICK);
         }
@@ -591,7 +593,7 @@ class RaftNodeTest {
     void aLeaderWhoseFollowersAreGoneStopsAtOnce() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         cluster.crash(leader % 3 + 1);
         cluster.crash((leader + 1) % 3 + 1);
 
@@ -601,7 +603,7 @@ class RaftNodeTest {
     @Test
     void aLeaderThatIsAloneStopsAtOnce() throws Exception {
         Cluster cluster = Cluster.of(1);
-        cluster.propose(cluster.awaitLeader(), "a");
+        cluster.write(cluster.awaitLeader(), "a");
 
         assertThat(cluster.stop(1)).isLessThan(ONE_TICK);
     }
@@ -610,7 +612,7 @@ class RaftNodeTest {
     void membersThatStopTogetherDoNotWaitForEachOther() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
 
         CompletableFuture<?> leaders = cluster.running(leader).host().closeAsync();
         List<CompletableFuture<?>> others = new ArrayList<>();
@@ -626,7 +628,7 @@ class RaftNodeTest {
     void aHandOverThatNobodyAnswersIsGivenUpAfterASecond() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         for (long id = 1; id <= 3; id++) {
             cluster.hub.cut(id, leader);
         }
@@ -647,7 +649,7 @@ class RaftNodeTest {
             }
         });
         try (LogLines lines = new LogLines(RaftHost.class)) {
-            cluster.result(cluster.node(leader).membership().remove(leader % 3 + 1));
+            cluster.succeed(cluster.node(leader).membership().remove(leader % 3 + 1));
             cluster.await(() -> cluster.node(leader % 3 + 1).status().stopped(), "it stops");
             cluster.result(host.closeAsync());
             assertThat(lines.beginningWith("not closed in order")).isEmpty();
@@ -669,7 +671,7 @@ class RaftNodeTest {
     /** Three members, each of which knows who leads. */
     private static Cluster settled() throws Exception {
         Cluster cluster = Cluster.of(3);
-        cluster.propose(cluster.awaitLeader(), "first");
+        cluster.write(cluster.awaitLeader(), "first");
         cluster.loops.runFor(Duration.ofSeconds(1));
         return cluster;
     }
@@ -773,10 +775,10 @@ class RaftNodeTest {
     void eachMemberForcesOnceForALoneProposal() throws IOException {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
         cluster.loops.runFor(Duration.ofSeconds(1));
         Map<Long, Long> before = forces(cluster);
-        cluster.propose(leader, "second");
+        cluster.write(leader, "second");
         cluster.loops.runFor(Duration.ofSeconds(1));
         assertThat(cluster.running.keySet())
                 .allSatisfy(id -> assertThat(cluster.journal(id).lines()).endsWith("second"));

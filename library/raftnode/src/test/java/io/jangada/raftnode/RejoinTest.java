@@ -143,7 +143,7 @@ class RejoinTest {
         cluster.await(() -> members.get().voters().contains(wiped), "a voter");
         propose(cluster, "second", 20);
         // The first leader would keep its log for the member.
-        cluster.result(cluster.node(leader).transferLeadership(1 + 2 + 3 - leader - wiped));
+        cluster.succeed(cluster.node(leader).transferLeadership(1 + 2 + 3 - leader - wiped));
         cluster.hub.cut(wiped, cluster.awaitLeader());
         cluster.loops.runFor(WHILE);
         propose(cluster, "third", 20);
@@ -301,15 +301,15 @@ class RejoinTest {
         Cluster cluster = Cluster.of(1);
         cluster.start(2, GroupStart.JOIN);
         Membership first = cluster.node(cluster.awaitLeader()).membership();
-        cluster.result(first.addLearner(new Member(2, List.of())));
+        cluster.succeed(first.addLearner(new Member(2, List.of())));
         propose(cluster, "first", 5);
         MemoryDisk old = cluster.disk(1).copy();
         cluster.await(() -> cluster.result(first.promote(2)) instanceof ChangeResult.Done,
                 "a voter");
         cluster.start(3, GroupStart.JOIN);
-        cluster.result(first.addVoter(new Member(3, List.of()), WHILE));
+        cluster.succeed(first.addVoter(new Member(3, List.of()), WHILE));
         propose(cluster, "second", 5);
-        cluster.result(cluster.node(1).transferLeadership(2));
+        cluster.succeed(cluster.node(1).transferLeadership(2));
         cluster.crash(1);
         cluster.loses = parcel -> Set.of(parcel.from(), parcel.to()).equals(Set.of(1L, 3L));
         startOn(cluster, 1, old);
@@ -1001,7 +1001,7 @@ class RejoinTest {
     void uncommittedEntriesAreNotReportedAsDurable() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "a");
+        cluster.write(leader, "a");
         for (long id = 1; id <= 3; id++) {
             cluster.hub.cut(leader, id);
         }

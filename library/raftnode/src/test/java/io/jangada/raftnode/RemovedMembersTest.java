@@ -68,7 +68,7 @@ class RemovedMembersTest {
         assertThat(cluster.result(cluster.node(leader).membership().remove(away)))
                 .isInstanceOf(ChangeResult.Done.class);
         for (int i = 0; i < 30; i++) { // Compacts the removal out of their logs.
-            cluster.propose(leader, "line");
+            cluster.write(leader, "line");
         }
         cluster.loops.runFor(WHILE);
         for (long id : List.of(leader, other)) {
@@ -94,7 +94,7 @@ class RemovedMembersTest {
             cluster.startGroup(id, 2, GroupStart.NEW);
         }
         long leader = cluster.awaitLeader();
-        cluster.propose(leader, "line");
+        cluster.write(leader, "line");
         long away = leader % 3 + 1;
         cluster.stop(away);
         assertThat(cluster.result(cluster.node(leader).membership().remove(away)))
@@ -121,13 +121,13 @@ class RemovedMembersTest {
         }
         cluster.await(() -> leader(nodes).isPresent(), "group 2 has a leader");
         RaftNode<Integer> leader = leader(nodes).orElseThrow();
-        cluster.result(leader.propose(Journal.line("one")));
+        cluster.succeed(leader.propose(Journal.line("one")));
         long moved = leader.status().memberId() % 3 + 1;
         assertThat(cluster.result(leader.membership().remove(moved)))
                 .isInstanceOf(ChangeResult.Done.class);
         cluster.result(Objects.requireNonNull(nodes.get(moved)).stop());
         cluster.running(moved).host().discard(2);
-        cluster.result(leader.propose(Journal.line("two")));
+        cluster.succeed(leader.propose(Journal.line("two")));
         cluster.loops.runFor(WHILE);
 
         Cluster.Running back = cluster.startGroup(moved, 2, GroupStart.JOIN);

@@ -26,7 +26,7 @@ final class SharedLogTest {
         cluster.awaitLeader();
         quiet = cluster.startGroup(1, 2, GroupStart.NEW);
         cluster.await(() -> quiet.node().status().isLeader(), "the quiet group leads");
-        cluster.result(quiet.node().propose(Journal.line("seldom")));
+        cluster.succeed(quiet.node().propose(Journal.line("seldom")));
     }
 
     @Test
@@ -70,14 +70,14 @@ final class SharedLogTest {
         }
         cluster.await(() -> seldom.stream().allMatch(node -> node.status().leader() != 0),
                 "the quiet group has a leader");
-        cluster.result(seldom.getFirst().propose(Journal.line("seldom")));
+        cluster.succeed(seldom.getFirst().propose(Journal.line("seldom")));
         long follower = cluster.awaitLeader() % 3 + 1;
         cluster.stop(follower);
         cluster.start(follower, GroupStart.NEW);
         cluster.startGroup(follower, 2, GroupStart.NEW);
         cluster.loops.runFor(Duration.ofSeconds(5));
         for (int i = 0; i < 300; i++) {
-            cluster.propose(cluster.awaitLeader(), LARGE);
+            cluster.write(cluster.awaitLeader(), LARGE);
         }
         cluster.loops.runFor(Duration.ofSeconds(5));
         assertThat(segments(follower)).isLessThan(SEGMENTS_MAX);
@@ -88,7 +88,7 @@ final class SharedLogTest {
         for (long group = 3; group <= 40; group++) {
             RaftNode<Integer> node = cluster.startGroup(1, group, GroupStart.NEW).node();
             cluster.await(() -> node.status().isLeader(), "a leader");
-            cluster.result(node.propose(Journal.line("of " + group)));
+            cluster.succeed(node.propose(Journal.line("of " + group)));
         }
         cluster.stop(1);
         cluster.start(1, GroupStart.NEW);
@@ -127,7 +127,7 @@ final class SharedLogTest {
         List<RaftNode<Integer>> seldom = new ArrayList<>();
         for (long group = 2; group <= 30; group++) {
             seldom.add(cluster.startGroup(1, group, GroupStart.NEW).node());
-            cluster.result(seldom.getLast().propose(Journal.line("seldom")));
+            cluster.succeed(seldom.getLast().propose(Journal.line("seldom")));
         }
 
         for (int i = 0; i < 400; i++) {
@@ -149,7 +149,7 @@ final class SharedLogTest {
         long away = leader % 3 + 1;
         cluster.stop(away);
         for (int i = 0; i < 40; i++) {
-            cluster.propose(leader, LARGE);
+            cluster.write(leader, LARGE);
         }
         cluster.loops.runFor(Duration.ofSeconds(10));
 

@@ -83,7 +83,7 @@ class SharedStartTest {
 
     private static Cluster settledCluster() throws IOException {
         Cluster cluster = Cluster.of(3);
-        cluster.propose(cluster.awaitLeader(), "first");
+        cluster.write(cluster.awaitLeader(), "first");
         cluster.loops.runFor(Duration.ofSeconds(1));
         return cluster;
     }

@@ -35,7 +35,7 @@ class SleepTest {
     private Cluster sleeping(UnaryOperator<GroupConfig.Builder> options) throws IOException {
         Cluster cluster = Cluster.of(3, options);
         cluster.awaitLeader();
-        cluster.result(cluster.node(cluster.leader()).transferLeadership(1));
+        cluster.succeed(cluster.node(cluster.leader()).transferLeadership(1));
         for (long id = 1; id <= 3; id++) {
             startOthers(cluster, id);
         }
@@ -145,7 +145,7 @@ class SleepTest {
     void groupsSleepWithoutADeadFollowerAndWakeToCatchItUp() throws IOException {
         Cluster cluster = sleeping();
         cluster.stop(3);
-        cluster.propose(1, "missed");
+        cluster.write(1, "missed");
         assertFallsAsleep(cluster);
 
         cluster.start(3, GroupStart.NEW);
@@ -172,7 +172,7 @@ class SleepTest {
     private void assertRepairs(Predicate<Courier.Parcel> lost) throws IOException {
         Cluster cluster = sleeping();
         cluster.loses = lost;
-        cluster.propose(1, "a");
+        cluster.write(1, "a");
         cluster.loops.runFor(WHILE);
         long applied = cluster.node(1).status().applied();
         assertThat(cluster.node(3).status().applied()).isLessThan(applied);
@@ -201,7 +201,7 @@ class SleepTest {
     @Test
     void aLearnerThatStartsLongAfterItWasAddedWakesTheLeader() throws IOException {
         Cluster cluster = sleeping();
-        cluster.result(cluster.node(1).membership().addLearner(new Member(4, List.of())));
+        cluster.succeed(cluster.node(1).membership().addLearner(new Member(4, List.of())));
         assertFallsAsleep(cluster);
 
         cluster.start(4, GroupStart.JOIN);

@@ -27,12 +27,12 @@ final class SmallLogTest {
         List<Long> bytes = new ArrayList<>();
         cluster.journal(follower).whenNextApplied(() -> {
             for (int i = 0; i < LINES; i++) {
-                cluster.propose(leader, i + LINE);
+                cluster.write(leader, i + LINE);
                 bytes.add(cluster.logBytes(follower));
             }
         });
 
-        cluster.propose(leader, "first");
+        cluster.write(leader, "first");
 
         cluster.await(() -> cluster.journal(follower).lines().size() > LINES, "all are applied");
         assertThat(cluster.journal(follower).lines()).isEqualTo(cluster.journal(leader).lines());

@@ -17,7 +17,7 @@ class TakeSnapshotTest {
     private final RaftNode<Integer> node = cluster.node(cluster.awaitLeader());
 
     TakeSnapshotTest() throws IOException {
-        cluster.propose(1, "a");
+        cluster.write(1, "a");
     }
 
     @Test
@@ -37,7 +37,7 @@ class TakeSnapshotTest {
     void requestsDuringASnapshotGetTheNextOne() {
         List<CompletableFuture<AppliedState>> later = new ArrayList<>();
         cluster.journal(1).whenNextWritten(() -> {
-            cluster.propose(1, "b");
+            cluster.write(1, "b");
             node.takeSnapshot().cancel(false);
             later.add(node.takeSnapshot());
         });

@@ -54,7 +54,7 @@ class VoteDurabilityTest {
     void membersKnowAfterACrashThatAnAppliedChangeIsCommitted() throws IOException {
         Cluster cluster = Cluster.of(3);
         RaftNode<Integer> leader = cluster.node(cluster.awaitLeader());
-        cluster.result(leader.membership().addLearner(new Member(4, List.of())));
+        cluster.succeed(leader.membership().addLearner(new Member(4, List.of())));
         cluster.loops.runFor(Duration.ofSeconds(1));
         long change = leader.status().applied();
         for (var one : cluster.disks.entrySet()) {
