@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
@@ -13,6 +14,7 @@ import io.jangada.server.config.CorruptionConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,20 +24,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 final class LazyClusterTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
+    /** If a read comes just while the member decides, the member is lazy for one more period. */
+    private static final int READS_MAX = 3;
 
     @Test
     void aReaderEndsTheLazinessOfItsMember(@TempDir Path folder) throws Exception {
         try (ThreeMembers members = new ThreeMembers(folder)) {
             members.startAll(CorruptionConfig.DEFAULT);
+            members.put(1, KEY, KEY); // A read waits only 50 ms for its member to catch up, so the member must have the key already.
             GroupCondition read = GroupCondition
                     .of(members.server(1).member().orElseThrow().node()::addObserver);
-            while (!read.isLazy()) {
-                putMany(members.channel(0));
-            }
+            int reads = 0;
 
-            assertThat(members.get(1, KEY)).isEqualTo(KEY);
-
-            assertThat(read.isLazy()).isFalse();
+            do {
+                do {
+                    putMany(members.channel(0));
+                } while (!read.isLazy());
+                assertThat(members.get(1, KEY)).isEqualTo(KEY);
+                assertThat(++reads).as("reads until the member is not lazy")
+                        .isLessThanOrEqualTo(READS_MAX);
+            } while (read.isLazy());
         }
     }
 
@@ -47,7 +55,12 @@ final class LazyClusterTest {
             answers.add(KVGrpc.newFutureStub(channel).withWaitForReady().put(put));
         }
         for (Future<PutResponse> answer : answers) {
-            answer.get();
+            try {
+                answer.get();
+            } catch (ExecutionException failed) { // A put may fail if a busy machine makes the leader change.
+                assertThat(Status.fromThrowable(failed).getCode())
+                        .isEqualTo(Status.Code.UNAVAILABLE);
+            }
         }
     }
 }
