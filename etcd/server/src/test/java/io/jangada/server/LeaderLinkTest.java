@@ -30,6 +30,7 @@ import io.jangada.api.etcd.MemberRemoveRequest;
 import io.jangada.api.etcd.MemberUpdateRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.FreePorts;
+import io.jangada.raftnode.ReadResult;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Passwords;
@@ -116,7 +117,7 @@ class LeaderLinkTest {
     }
 
     private void readUsers() {
-        var ignored = follower.node().readIndex().join();
+        assertThat(follower.node().readIndex().join()).isInstanceOf(ReadResult.Ready.class);
         try (ReadView view = follower.store().view()) {
             users.recover(view);
         }

@@ -26,6 +26,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
+import io.jangada.raftnode.ProposalResult;
 import io.jangada.server.apply.internal.AppliedRecord;
 import java.util.Collections;
 import java.util.List;
@@ -75,6 +76,18 @@ public final class AppliedLog implements AutoCloseable {
     /** Applies the next entry. */
     public ApplyResult apply(InternalRaftRequest.Builder request) {
         return applier.apply(List.of(new Command(1, ++index, bytes(request)))).getFirst();
+    }
+
+    /** Applies the next entry, which the state machine must not reject. */
+    public void accept(InternalRaftRequest.Builder request) {
+        assertThat(apply(request)).as("%s", request.build().getAllFields().keySet())
+                .isInstanceOf(ApplyResult.Done.class);
+    }
+
+    /** Fails unless the member has applied a proposal, and its state machine has accepted it. */
+    public static void assertAccepted(ProposalResult<?> result) {
+        assertThat(result).isInstanceOfSatisfying(ProposalResult.Applied.class,
+                applied -> assertThat(applied.result()).isInstanceOf(ApplyResult.Done.class));
     }
 
     /** The data of the entry for {@code request}. */

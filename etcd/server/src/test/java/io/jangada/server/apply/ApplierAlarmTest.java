@@ -108,7 +108,7 @@ final class ApplierAlarmTest {
         applier.initialize(new AppliedState(new EntryId(1, ++index),
                 ConfState.ofVoters(List.of(1L, 2L))));
         long check = index + 1;
-        apply(List.of(check(false), report(check, 1, 7), report(check, 2, 8)));
+        accept(List.of(check(false), report(check, 1, 7), report(check, 2, 8)));
         assertThat(alarms()).extracting(AlarmMember::getMemberID).containsExactly(0L);
     }
 
@@ -117,7 +117,7 @@ final class ApplierAlarmTest {
         applier.initialize(new AppliedState(new EntryId(1, ++index),
                 ConfState.ofVoters(List.of(1L, 2L))));
         long check = index + 1;
-        apply(List.of(check(true), report(check, 1, 7), report(check, 2, 8)));
+        accept(List.of(check(true), report(check, 1, 7), report(check, 2, 8)));
         assertThat(alarms()).isEmpty();
     }
 
@@ -126,13 +126,13 @@ final class ApplierAlarmTest {
         applier.initialize(new AppliedState(new EntryId(1, ++index),
                 ConfState.ofVoters(List.of(1L, 2L, 3L))));
         long first = index + 1;
-        apply(List.of(check(false), report(first, 1, 7), report(first, 2, 8),
+        accept(List.of(check(false), report(first, 1, 7), report(first, 2, 8),
                 report(first, 3, 7)));
         long second = index + 1;
-        apply(List.of(check(false), report(second, 1, 7), report(second, 2, 7)));
+        accept(List.of(check(false), report(second, 1, 7), report(second, 2, 7)));
         assertThat(alarms()).hasSize(1);
         long third = index + 1;
-        apply(List.of(check(false), report(third, 1, 7),
+        accept(List.of(check(false), report(third, 1, 7),
                 command(InternalRaftRequest.newBuilder().setCorruptReport(
                         hashes(third, 2, 7).setRebuilt(true)))));
         assertThat(alarms()).isEmpty();
@@ -142,11 +142,11 @@ final class ApplierAlarmTest {
     void reportForAForgottenCheckIsRefused() {
         long first = index + 1;
         for (int i = 0; i < HashChecks.CHECKS_MAX; i++) {
-            apply(List.of(check(false)));
+            accept(List.of(check(false)));
         }
         assertThat(apply(List.of(report(first, 1, 7))))
                 .allMatch(ApplyResult.Done.class::isInstance);
-        apply(List.of(check(false)));
+        accept(List.of(check(false)));
         assertThat(apply(List.of(report(first, 1, 7))))
                 .containsExactly(new ApplyResult.Rejected(EtcdError.NOT_CAPABLE));
         try (ReadView view = store.view()) {
@@ -177,7 +177,7 @@ final class ApplierAlarmTest {
 
     @Test
     void alarmSurvivesARestart() {
-        apply(List.of(alarm(AlarmType.NOSPACE, AlarmRequest.AlarmAction.ACTIVATE)));
+        accept(List.of(alarm(AlarmType.NOSPACE, AlarmRequest.AlarmAction.ACTIVATE)));
         Applier again = applierOf(store);
         again.recover();
 
@@ -187,7 +187,7 @@ final class ApplierAlarmTest {
     @Test
     void snapshotReplacesTheAlarms() throws IOException {
         byte[] without = state();
-        apply(List.of(alarm(AlarmType.NOSPACE, AlarmRequest.AlarmAction.ACTIVATE)));
+        accept(List.of(alarm(AlarmType.NOSPACE, AlarmRequest.AlarmAction.ACTIVATE)));
         byte[] with = state();
 
         applier.restore(at(++index), new ByteArrayInputStream(without));
@@ -197,6 +197,10 @@ final class ApplierAlarmTest {
     }
 
     /** Applies all {@code commands}, in as many batches as the applier needs. */
+    private void accept(List<Command> commands) {
+        assertThat(apply(commands)).hasOnlyElementsOfType(ApplyResult.Done.class);
+    }
+
     private List<ApplyResult> apply(List<Command> commands) {
         List<ApplyResult> results = new ArrayList<>();
         while (results.size() < commands.size()) {

@@ -48,10 +48,10 @@ class ApplyRulesTest {
     @Test
     void unknownVersionAppliesWhatBothVersionsApplyAlike() {
         try (AppliedLog log = new AppliedLog(UNKNOWN)) {
-            log.apply(grant(7, 60));
+            log.accept(grant(7, 60));
             log.fill(10, 10, 7);
             assertThat(log.apply(comparison(10))).isInstanceOf(ApplyResult.Done.class);
-            log.apply(revoke(7));
+            log.accept(revoke(7));
             assertThat(count(log.store())).isZero();
             assertThat(version(log)).isEqualTo(UNKNOWN);
         }
@@ -80,7 +80,7 @@ class ApplyRulesTest {
     @Tag("thorough")
     void unknownVersionStopsAtARevocationInParts() {
         try (AppliedLog log = new AppliedLog(UNKNOWN)) {
-            log.apply(grant(7, 60));
+            log.accept(grant(7, 60));
             log.fill(100_001, 0, 7);
             assertStops(log, revoke(7));
         }
@@ -90,11 +90,11 @@ class ApplyRulesTest {
     @Test
     void unknownVersionStopsWherePermissionsDiffer() {
         try (AppliedLog log = new AppliedLog(UNKNOWN)) {
-            log.apply(InternalRaftRequest.newBuilder()
+            log.accept(InternalRaftRequest.newBuilder()
                     .setAuthUserAdd(AuthUserAddRequest.newBuilder()
                             .setName("root")
                             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))));
-            log.apply(InternalRaftRequest.newBuilder().setAuthUserGrantRole(
+            log.accept(InternalRaftRequest.newBuilder().setAuthUserGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root")));
             assertThat(log.apply(InternalRaftRequest.newBuilder()
                     .setAuthEnable(AuthEnableRequest.getDefaultInstance())))
@@ -118,7 +118,7 @@ class ApplyRulesTest {
     void entryEndsTheDoubt(int version, boolean isApplied) {
         try (AppliedLog log = new AppliedLog(UNKNOWN)) {
             log.fill(1, 1 << 20, 0);
-            log.apply(raise(version));
+            log.accept(raise(version));
             var ignored = log.applier().recover();
             assertThat(version(log)).isEqualTo(version);
             assertThat(log.apply(comparison(300)) instanceof ApplyResult.Done).isEqualTo(isApplied);
@@ -130,8 +130,8 @@ class ApplyRulesTest {
     void smallestMemberLimitsAnEntryFromVersionThreeOn(int version, long left) {
         try (AppliedLog log = new AppliedLog(version)) {
             log.fill(100, 10, 0);
-            log.apply(publish(1, 1 << 20));
-            log.apply(publish(2, 10_000));
+            log.accept(publish(1, 1 << 20));
+            log.accept(publish(2, 10_000));
             log.apply(deletion());
             assertThat(count(log.store())).isEqualTo(left);
         }
@@ -141,7 +141,7 @@ class ApplyRulesTest {
     void limitSurvivesAStartAndEndsWithItsMember() {
         try (AppliedLog log = new AppliedLog(3)) {
             log.fill(100, 10, 0);
-            log.apply(publish(2, 10_000));
+            log.accept(publish(2, 10_000));
             Applier restarted = new Applier(log.store(), List.of(), new ApplyObserver() {});
             long index = restarted.recover().index();
             assertThat(restarted.apply(List.of(new Command(1, index + 1, bytes(deletion())))))
@@ -160,7 +160,7 @@ class ApplyRulesTest {
     void comparedKeysNeedNoMemoryOfTheSmallestMember() {
         try (AppliedLog log = new AppliedLog(3)) {
             log.fill(100, 10, 0);
-            log.apply(publish(2, 10_000));
+            log.accept(publish(2, 10_000));
             assertThat(log.apply(comparison(10))).isInstanceOf(ApplyResult.Done.class);
         }
     }
@@ -169,9 +169,9 @@ class ApplyRulesTest {
     @CsvSource({"6100, 90", "1, 99"})
     void revocationDeletesWhatFitsAndAtLeastOneKey(long entryBytesMax, long left) {
         try (AppliedLog log = new AppliedLog(3)) {
-            log.apply(grant(7, 60));
+            log.accept(grant(7, 60));
             log.fill(100, 10, 7);
-            log.apply(publish(2, entryBytesMax));
+            log.accept(publish(2, entryBytesMax));
             assertThat(((ApplyResult.Done) log.apply(revoke(7))).response())
                     .isEqualTo(LeaseRevokePart.newBuilder().setIndex(log.index()).build());
             assertThat(count(log.store())).isEqualTo(left);
@@ -183,10 +183,10 @@ class ApplyRulesTest {
     @CsvSource({"2, 0", "3, 1"})
     void revocationSparesALaterLeaseFromVersionThreeOn(int version, long left) {
         try (AppliedLog log = new AppliedLog(version)) {
-            log.apply(grant(7, 60));
+            log.accept(grant(7, 60));
             long first = log.index();
-            log.apply(revoke(7).setGrantIndexMax(first));
-            log.apply(grant(7, 60));
+            log.accept(revoke(7).setGrantIndexMax(first));
+            log.accept(grant(7, 60));
             log.fill(1, 1, 7);
             log.apply(revoke(7).setGrantIndexMax(first));
             assertThat(count(log.store())).isEqualTo(left);

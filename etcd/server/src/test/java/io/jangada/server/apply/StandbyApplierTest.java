@@ -111,12 +111,12 @@ class StandbyApplierTest {
 
     @Test
     void theEndOfALeaseIsOneRevisionOrNone() {
-        log.apply(AppliedLog.grant(1, 10));
+        log.accept(AppliedLog.grant(1, 10));
         log.fill(100, 1, 1);
         becomeStandby();
         StandbyChange.Builder end = replay(3, Writes.newBuilder().setRevokedLease(1).build());
 
-        log.apply(AppliedLog.publish(1, 10_000));
+        log.accept(AppliedLog.publish(1, 10_000));
         assertThat(log.apply(InternalRaftRequest.newBuilder().setStandby(end)))
                 .isEqualTo(new ApplyResult.Rejected(EtcdError.REQUEST_TOO_LARGE));
         accept(change().setLeases(LeaseChanges.newBuilder().addEnded(1)
@@ -126,7 +126,7 @@ class StandbyApplierTest {
             assertThat(view.leases()).containsExactly(new Lease(1, 20));
         }
 
-        log.apply(AppliedLog.publish(1, 1 << 20));
+        log.accept(AppliedLog.publish(1, 1 << 20));
         assertThat(accept(end).getRevision()).isEqualTo(3);
         assertThat(AppliedLog.count(log.store())).isZero();
     }
@@ -143,7 +143,7 @@ class StandbyApplierTest {
         try (AppliedLog source = new AppliedLog(Applier.VERSION)) {
             source.fill(20, 10, 0);
             source.fill(30, 10, 0);
-            source.apply(InternalRaftRequest.newBuilder()
+            source.accept(InternalRaftRequest.newBuilder()
                     .setCompaction(CompactionRequest.newBuilder().setRevision(3)));
             source.fill(5, 10, 0);
             source.store().compactStep(1_000);
@@ -171,7 +171,7 @@ class StandbyApplierTest {
     private void becomeStandby() {
         AlarmRequest.Builder fence = raise(Fences.of(SOURCE, 0));
         accept(change().setClose(0));
-        log.apply(InternalRaftRequest.newBuilder()
+        log.accept(InternalRaftRequest.newBuilder()
                 .setAlarm(fence.setAction(AlarmRequest.AlarmAction.DEACTIVATE)));
     }
 
@@ -179,7 +179,7 @@ class StandbyApplierTest {
         AlarmRequest.Builder request = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(alarm.getAlarm())
                 .setMemberID(alarm.getMemberID());
-        log.apply(InternalRaftRequest.newBuilder().setAlarm(request));
+        log.accept(InternalRaftRequest.newBuilder().setAlarm(request));
         return request;
     }
 

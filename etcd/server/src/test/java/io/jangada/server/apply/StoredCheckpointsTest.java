@@ -38,9 +38,9 @@ class StoredCheckpointsTest {
 
     @BeforeEach
     void storeCheckpoint() {
-        log.apply(grant(LEASE, TTL));
+        log.accept(grant(LEASE, TTL));
         hashWithout = read(log.store(), ReadView::stateHash);
-        log.apply(checkpoint(LEASE, 20));
+        log.accept(checkpoint(LEASE, 20));
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class StoredCheckpointsTest {
     @ValueSource(longs = {0, -1, TTL, Long.MAX_VALUE})
     void timeOutsideTheLeasesOwnRemovesTheCheckpointAndNothingElse(long seconds) {
         assertThat(read(log.store(), ReadView::stateHash)).isNotEqualTo(hashWithout);
-        log.apply(checkpoint(LEASE, seconds));
+        log.accept(checkpoint(LEASE, seconds));
         assertThat(read(log.store(), ReadView::stateHash)).isEqualTo(hashWithout);
     }
 
@@ -79,7 +79,7 @@ class StoredCheckpointsTest {
     @ValueSource(ints = {AppliedRecord.UNKNOWN_VERSION, 1, 2})
     void olderVersionsRefuseTheEntryAsTheirReleasesDo(int version) {
         try (AppliedLog old = new AppliedLog(version)) {
-            old.apply(grant(LEASE, TTL));
+            old.accept(grant(LEASE, TTL));
             assertThat(old.apply(checkpoint(LEASE, 20)))
                     .isEqualTo(new ApplyResult.Rejected(EtcdError.NOT_CAPABLE));
         }

@@ -63,7 +63,7 @@ class LockAndElectionTest {
 
     private long lease() {
         return LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
     }
 
     private void revoke(long lease) {

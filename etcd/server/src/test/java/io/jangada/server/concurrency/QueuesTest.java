@@ -102,7 +102,7 @@ class QueuesTest {
     }
 
     private long lease() {
-        return get(queues.here().grant(LeaseGrantRequest.newBuilder().setTTL(60).build())).getID();
+        return get(queues.here().grant(LeaseGrantRequest.newBuilder().setTTL(600).build())).getID();
     }
 
     private void delete(ByteString key) {

@@ -163,10 +163,10 @@ class HttpSiteTest {
     @Test
     void eachObjectOfABodyRenewsALease() throws Exception {
         int port = start(HttpConfig.DEFAULT);
-        post(port, "/v3/lease/grant", "{\"ID\":\"7\",\"TTL\":\"60\"}");
+        post(port, "/v3/lease/grant", "{\"ID\":\"7\",\"TTL\":\"600\"}");
         assertThat(post(port, "/v3/lease/keepalive", "{\"ID\":\"7\"}{\"ID\":\"8\"}").body().lines())
                 .hasSize(2).allMatch(line -> line.startsWith("{\"result\":{"))
-                .anyMatch(line -> line.contains("\"TTL\":\"60\""));
+                .anyMatch(line -> line.contains("\"TTL\":\"600\""));
     }
 
     @Test

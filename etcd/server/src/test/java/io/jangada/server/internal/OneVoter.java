@@ -15,7 +15,6 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A member with the real state machine, in virtual time. It is the only voter. */
@@ -36,8 +35,9 @@ public final class OneVoter {
     }
 
     public void apply(InternalRaftRequest.Builder request) {
-        CompletableFuture<?> applied = member.node().propose(bytes(request));
+        var applied = member.node().propose(bytes(request));
         assertThat(virtual.loops().runUntil(applied::isDone, Duration.ofSeconds(1))).isTrue();
+        AppliedLog.assertAccepted(applied.join());
     }
 
     public void settle() {

@@ -9,11 +9,13 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.RoleName;
+import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -107,12 +109,14 @@ final class LeaseCluster {
         leader = awaitLeaderAfter(leader.member.status().term());
     }
 
-    CompletableFuture<?> propose(InternalRaftRequest.Builder request) {
+    CompletableFuture<ProposalResult<ApplyResult>> propose(InternalRaftRequest.Builder request) {
         return leader.member.node().propose(AppliedLog.bytes(request));
     }
 
     void apply(InternalRaftRequest.Builder request) {
-        until(propose(request)::isDone);
+        var applied = propose(request);
+        until(applied::isDone);
+        AppliedLog.assertAccepted(applied.join());
     }
 
     /** The lease's TTL, 0 if it does not exist, or {@link #AGAIN}. */

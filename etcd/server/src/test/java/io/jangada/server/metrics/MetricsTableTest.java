@@ -21,6 +21,7 @@ import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
+import io.jangada.network.FreePorts;
 import io.jangada.server.OneMember;
 import io.jangada.server.RawHttp2;
 import io.jangada.server.config.HttpConfig;
@@ -122,7 +123,7 @@ class MetricsTableTest {
             answered(kv.range(RangeRequest.newBuilder().setKey(KEY).build()));
             answered(kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(KEY).build()));
             answered(LeaseGrpc.newBlockingStub(member.channel())
-                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()));
+                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()));
             answered(kv.compact(CompactionRequest.newBuilder().setRevision(3).setPhysical(true)
                     .build()));
             String metrics = served(member,
@@ -133,7 +134,7 @@ class MetricsTableTest {
             assertThat(figure(metrics, "etcd_mvcc_delete_total")).isEqualTo(1);
             assertThat(figure(metrics, "etcd_debugging_mvcc_db_compaction_keys_total"))
                     .isEqualTo(1);
-            assertThat(figure(metrics, "etcd_debugging_lease_ttl_total_sum")).isEqualTo(60);
+            assertThat(figure(metrics, "etcd_debugging_lease_ttl_total_sum")).isEqualTo(600);
             assertThat(figure(metrics, "etcd_server_apply_duration_seconds_count{op=\"Put\","
                     + "success=\"true\",version=\"v3\"}")).isEqualTo(2);
             assertThat(figure(metrics, "etcd_server_request_duration_seconds_count{"
@@ -207,7 +208,8 @@ class MetricsTableTest {
     void failedMessagesToAnUnreachablePeerAreCounted(@TempDir Path folder) throws Exception {
         try (var member = OneMember.start(folder)) {
             long peer = ClusterGrpc.newBlockingStub(member.channel())
-                    .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1")
+                    .memberAdd(MemberAddRequest.newBuilder()
+                            .addPeerURLs("http://127.0.0.1:" + FreePorts.reserve(1).getFirst())
                             .setIsLearner(true).build())
                     .getMember().getID();
             String failures = "etcd_network_peer_sent_failures_total{To=\""

@@ -30,10 +30,10 @@ class RequestAdmissionTest {
     void smallestMemberDecides() {
         try (AppliedLog log = new AppliedLog(3)) {
             log.fill(100, 10, 0);
-            log.apply(publish(1, LARGE));
-            log.apply(publish(2, 61_000));
+            log.accept(publish(1, LARGE));
+            log.accept(publish(2, 61_000));
             assertThat(admits(log, DELETION)).isTrue();
-            log.apply(publish(2, 60_000));
+            log.accept(publish(2, 60_000));
             assertThat(admits(log, DELETION)).isFalse();
         }
     }
@@ -42,8 +42,8 @@ class RequestAdmissionTest {
     @CsvSource({"2, false", "3, true"})
     void olderProgramsNeedMoreCopiesOfADeletedKey(int version, boolean admits) {
         try (AppliedLog log = new AppliedLog(version)) {
-            log.apply(AppliedLog.put("k".repeat(10_000), 0, 0));
-            log.apply(publish(2, 60_000));
+            log.accept(AppliedLog.put("k".repeat(10_000), 0, 0));
+            log.accept(publish(2, 60_000));
             assertThat(admits(log, DELETION)).isEqualTo(admits);
         }
     }
@@ -66,10 +66,10 @@ class RequestAdmissionTest {
                         RequestOp.newBuilder().setRequestRange(range()).build())).build());
         try (AppliedLog log = new AppliedLog(2)) {
             log.fill(1, 1 << 20, 0);
-            log.apply(publish(1, LARGE));
-            log.apply(publish(2, LARGE));
+            log.accept(publish(1, LARGE));
+            log.accept(publish(2, LARGE));
             assertThat(admits(log, reads)).isTrue();
-            log.apply(publish(2, 0));
+            log.accept(publish(2, 0));
             assertThat(admits(log, reads)).isFalse();
         }
     }
