@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -28,11 +29,13 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.PutOption;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.RangeRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -53,8 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class JetcdIT {
-    private static final int ANSWER_SECONDS = 30;
-    private static final long TTL_SECONDS = 60;
+    /** Only ends a test that hangs. */
+    static final int ANSWER_SECONDS = 120;
+    private static final long TTL_SECONDS = 3_600;
 
     private Cluster cluster;
     private Client client;
@@ -175,15 +179,34 @@ class JetcdIT {
         LeaseTimeToLiveResponse ttl = answer(
                 leases.timeToLive(id, LeaseOption.builder().withAttachedKeys().build()));
         assertThat(ttl.getGrantedTTL()).isEqualTo(TTL_SECONDS);
-        assertThat(ttl.getTTL()).isBetween(TTL_SECONDS - ANSWER_SECONDS, TTL_SECONDS);
+        // A leader that was stalled, or is new, adds time to all leases.
+        assertThat(ttl.getTTL()).isBetween(TTL_SECONDS - 2 * ANSWER_SECONDS,
+                TTL_SECONDS + 2 * ANSWER_SECONDS);
         assertThat(ttl.getKeys()).containsExactly(key);
 
         assertThat(answer(leases.keepAliveOnce(id)).getTTL()).isEqualTo(TTL_SECONDS);
-        var renewed = new CompletableFuture<LeaseKeepAliveResponse>();
+        Optional<LeaseKeepAliveResponse> renewal;
+        do {
+            renewal = firstRenewal(leases, id);
+        } while (renewal.isEmpty());
+        assertThat(renewal.orElseThrow().getTTL()).isEqualTo(TTL_SECONDS);
+
+        answer(leases.revoke(id));
+        assertThat(answer(kv.get(key)).getKvs()).isEmpty();
+        assertThat(answer(leases.timeToLive(id, LeaseOption.DEFAULT)).getTTL()).isEqualTo(-1);
+        refused(leases.revoke(id), "etcdserver: requested lease not found");
+        refused(kv.put(key, bytes("v"), PutOption.builder().withLeaseId(id).build()),
+                "etcdserver: requested lease not found");
+    }
+
+    /** Empty if jetcd gives the lease up. It does so if the first answer takes five seconds. */
+    private static Optional<LeaseKeepAliveResponse> firstRenewal(Lease leases, long id)
+            throws Exception {
+        var renewed = new CompletableFuture<Optional<LeaseKeepAliveResponse>>();
         try (var keepAlive = leases.keepAlive(id, new StreamObserver<>() {
             @Override
             public void onNext(LeaseKeepAliveResponse response) {
-                renewed.complete(response);
+                renewed.complete(Optional.of(response));
             }
 
             @Override
@@ -192,18 +215,13 @@ class JetcdIT {
             }
 
             @Override
-            public void onCompleted() {}
+            public void onCompleted() {
+                renewed.complete(Optional.empty());
+            }
         })) {
             assertThat(keepAlive).isNotNull();
-            assertThat(answer(renewed).getTTL()).isEqualTo(TTL_SECONDS);
+            return answer(renewed);
         }
-
-        answer(leases.revoke(id));
-        assertThat(answer(kv.get(key)).getKvs()).isEmpty();
-        assertThat(answer(leases.timeToLive(id, LeaseOption.DEFAULT)).getTTL()).isEqualTo(-1);
-        refused(leases.revoke(id), "etcdserver: requested lease not found");
-        refused(kv.put(key, bytes("v"), PutOption.builder().withLeaseId(id).build()),
-                "etcdserver: requested lease not found");
     }
 
     @Test
@@ -270,6 +288,7 @@ class JetcdIT {
         answer(kv.put(bytes("auth/k"), bytes("v")));
         answer(auth.authEnable());
         try (Client admin = builder().user(root).password(bytes("secret")).build()) {
+            cluster.members().forEach(JetcdIT::awaitAuthentication);
             try (Client reader = builder().user(alice).password(bytes("new")).build();
                     Client stranger = builder().user(alice).password(bytes("old")).build()) {
                 assertThat(answer(reader.getKVClient().get(bytes("auth/k"))).getKvs()).hasSize(1);
@@ -292,6 +311,14 @@ class JetcdIT {
         answer(auth.roleDelete(role));
         answer(auth.userDelete(alice));
         assertThat(answer(kv.get(bytes("auth/k"))).getKvs()).hasSize(1);
+    }
+
+    /* A member that lags would ignore the token of a put. A linearizable read makes it catch up. */
+    private static void awaitAuthentication(MemberProcess member) {
+        RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("auth/k"))
+                .build();
+        assertThatThrownBy(() -> member.kv(ANSWER_SECONDS * 1_000L).range(read))
+                .hasMessageContaining("etcdserver: user name is empty");
     }
 
     @Test
@@ -320,6 +347,7 @@ class JetcdIT {
             answer(atLeader.getMaintenanceClient().moveLeader(target));
         }
         Cluster.await("the other to lead", ANSWER_SECONDS, other::leads);
+        cluster.awaitLeaderEverywhere(); // Until then, a member refuses jetcd's calls for locks and elections.
     }
 
     @Test

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import static io.jangada.cli.JetcdIT.ANSWER_SECONDS;
 import static io.jangada.cli.JetcdIT.answer;
 import static io.jangada.cli.JetcdIT.bytes;
 import static io.jangada.cli.JetcdIT.text;
@@ -30,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the tests.
 class JetcdWatchIT {
-    private static final int ANSWER_SECONDS = 30;
-
     private Cluster cluster;
     private Client client;
     private KV kv;
