@@ -5,20 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.api.etcd.ResponseHeader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Sends the same requests to both servers, and records differences in their answers. Used by one thread. */
 final class Duel {
     private static final int TAIL_CALLS = 30;
     private static final int MISMATCHES_MAX = 20;
     private static final long TTL_SECONDS_APART_MAX = 60;
+    /** With the default election timeout. */
+    private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
 
     private final Counterpart counterpart;
     private final Server etcd;
@@ -70,6 +75,21 @@ final class Duel {
     /** Sends {@code call} to both servers. Returns etcd's answer. */
     Answer ask(Call call) {
         return compare(call, etcd.send(call), jangada.send(call));
+    }
+
+    /** Grants a lease with the shortest time to live, and revokes it. On a machine that stalls, the lease may expire at one server first. */
+    void askAboutShortLease(Call grant, Call revoke) {
+        long beginNanos = System.nanoTime();
+        ask(grant);
+        CompletableFuture<Answer> ofEtcd = etcd.send(revoke);
+        CompletableFuture<Answer> ofJangada = jangada.send(revoke);
+        boolean isGone = Stream.of(ofEtcd.join(), ofJangada.join())
+                .anyMatch(answer -> answer.code() == Status.Code.NOT_FOUND);
+        if (isGone && System.nanoTime() - beginNanos >= SHORTEST_TTL.toNanos()) {
+            asked.add(revoke);
+        } else {
+            compare(revoke, ofEtcd, ofJangada);
+        }
     }
 
     /** Sends several read-only calls to both servers at the same time. */

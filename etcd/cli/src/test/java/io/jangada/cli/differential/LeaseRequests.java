@@ -7,12 +7,12 @@ import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseLeasesRequest;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
-import java.util.List;
 
-/** Generates requests about leases. The client chooses all lease IDs, and no used lease expires during a run. */
+/** Generates requests about leases. The client chooses all lease IDs, and no lease with keys expires during a run. */
 final class LeaseRequests {
     /** In seconds; longer than any run. */
     private static final int TTL_MIN = 10_000;
+    private static final long SHORT_LEASE = 77;
 
     private final Draw draw;
 
@@ -29,9 +29,13 @@ final class LeaseRequests {
         };
     }
 
-    /** A lease below the minimum time to live, and its revocation before it can expire. */
-    List<Call> shortLived() {
-        return List.of(grant(draw.below(4) - 2L, 77), revoke(77));
+    /** The grant of a lease below the minimum time to live. {@link #revokeShort} must follow. */
+    Call grantShort() {
+        return grant(draw.below(4) - 2L, SHORT_LEASE);
+    }
+
+    Call revokeShort() {
+        return revoke(SHORT_LEASE);
     }
 
     /** A request that reads leases. */

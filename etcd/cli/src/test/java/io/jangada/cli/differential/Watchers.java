@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.KVGrpc;
@@ -30,7 +32,8 @@ import java.util.function.Supplier;
  */
 final class Watchers {
     private static final int WATCHERS_MAX = 24;
-    private static final long WAIT_SECONDS_MAX = 10;
+    /** Only ends a wait for something that never comes. */
+    private static final long WAIT_SECONDS_MAX = 60;
 
     private final Duel duel;
     private final Draw draw;
@@ -64,7 +67,11 @@ final class Watchers {
             duel.ask(Call.of(KVGrpc.getDeleteRangeMethod(),
                     DeleteRangeRequest.newBuilder().setKey(key).build()));
             long revision = duel.revision();
-            await(() -> hasTold(etcd, id, revision - 1) && hasTold(jangada, id, revision - 1));
+            if (!holdsSoon(
+                    () -> hasTold(etcd, id, revision - 1) && hasTold(jangada, id, revision - 1))) {
+                duel.mismatch("watcher " + id + " {" + Shown.of(created(id)) + "} lacks revision "
+                        + (revision - 1) + " at one server or both");
+            }
         }
         unproved.clear();
         open.keySet().forEach(this::compareEvents);
@@ -100,10 +107,11 @@ final class Watchers {
     }
 
     private void compareAnswers() {
-        await(() -> etcd.answers().size() >= expected && jangada.answers().size() >= expected);
+        boolean isComplete = holdsSoon(
+                () -> etcd.answers().size() >= expected && jangada.answers().size() >= expected);
         List<?> one = etcd.answers().subList(answersCompared, etcd.answers().size());
         List<?> other = jangada.answers().subList(answersCompared, jangada.answers().size());
-        if (!one.equals(other)) {
+        if (!isComplete || !one.equals(other)) {
             duel.mismatch("answers of a watch stream, " + expected + " expected\n  etcd    " + one
                     + "\n  jangada " + other);
             duel.assertEqual(); // The later answers of the two streams would be out of step.
@@ -155,7 +163,7 @@ final class Watchers {
         int before = etcd.answers().size();
         etcd.send(WatchRequest.newBuilder().setCreateRequest(create).build());
         jangada.send(WatchRequest.newBuilder().setCreateRequest(create).build());
-        await(() -> etcd.answers().size() > before);
+        assertThat(holdsSoon(() -> etcd.answers().size() > before)).as("etcd answers").isTrue();
         WatchResponse answer = (WatchResponse) etcd.answers().get(before);
         expected += isGone && !answer.getCanceled() ? 2 : 1;
         compareAnswers();
@@ -201,8 +209,8 @@ final class Watchers {
         jangada.close();
     }
 
-    private static void await(BooleanSupplier condition) {
-        await(condition::getAsBoolean, Boolean::booleanValue);
+    private static boolean holdsSoon(BooleanSupplier condition) {
+        return await(condition::getAsBoolean, Boolean::booleanValue);
     }
 
     /* Waits until isWanted accepts the value, and returns exactly that value, because more may arrive at any time. After a timeout it

@@ -63,7 +63,7 @@ final class Workload {
                 if (draw.oneIn(2)) {
                     duel.ask(leases.keepAlive());
                 } else {
-                    leases.shortLived().forEach(duel::ask);
+                    duel.askAboutShortLease(leases.grantShort(), leases.revokeShort());
                 }
             }
             default -> duel.askAll(reads());
