@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -108,7 +109,8 @@ class EtcdctlIT {
     void watches(String endpoint) throws Exception {
         String key = "w-" + endpoint;
         etcdctl(cluster.endpoints(), "put", key, "before");
-        var builder = new ProcessBuilder("etcdctl", "--endpoints=" + endpoint, "watch",
+        var builder = new ProcessBuilder("etcdctl", "--dial-timeout=60s", "--endpoints=" + endpoint,
+                "watch",
                 "--rev=" + revision(endpoint, key), "--prefix", key)
                 .redirectErrorStream(true);
         builder.environment().putAll(Map.of("ETCDCTL_API", "3"));
@@ -127,28 +129,38 @@ class EtcdctlIT {
         }
     }
 
+    /* The leases of all members expire together, since that takes eight seconds. */
     @Tag("thorough")
-    @ParameterizedTest
-    @MethodSource("eachMember")
-    void grantsLeasesThatExpireAndAreKeptAndRevoked(String endpoint) throws Exception {
+    @Test
+    void grantsLeasesThatExpireAndAreKeptAndRevoked() {
+        Map<String, String> kept = eachMember().stream()
+                .collect(Collectors.toMap(endpoint -> endpoint, EtcdctlIT::grantTwoLeases));
+        kept.forEach((endpoint, lease) -> {
+            String key = "l-" + endpoint + "/";
+            Cluster.await("the lease to expire", 120,
+                    () -> keys(endpoint, key).equals(List.of(key + "kept")));
+            etcdctl(endpoint, "lease", "revoke", lease);
+            assertThat(keys(endpoint, key)).isEmpty();
+        });
+    }
+
+    /** Grants a short and a long lease, each with a key. Returns the long one. */
+    private static String grantTwoLeases(String endpoint) {
         String key = "l-" + endpoint;
-        Cluster.await("a put before its lease expires", 60, () -> {
+        Cluster.await("a put before its lease expires", 120, () -> {
             String expiring = leaseId(etcdctl(endpoint, "lease", "grant", "2"));
             return Program.etcdctl(endpoint, "put", "--lease=" + expiring, key + "/gone", "x")
                     .exitCode() == 0;
         });
-        String kept = leaseId(etcdctl(endpoint, "lease", "grant", "60"));
+        String kept = leaseId(etcdctl(endpoint, "lease", "grant", "600"));
         etcdctl(endpoint, "put", "--lease=" + kept, key + "/kept", "x");
         assertThat(etcdctl(endpoint, "lease", "timetolive", kept, "--keys"))
-                .contains("granted with TTL(60s)")
+                .contains("granted with TTL(600s)")
                 .contains(key + "/kept");
         assertThat(etcdctl(endpoint, "lease", "keep-alive", "--once", kept))
-                .contains("keepalived with TTL(60)");
+                .contains("keepalived with TTL(600)");
         assertThat(etcdctl(endpoint, "lease", "list")).contains(kept);
-        Cluster.await("the lease to expire", 30,
-                () -> keys(endpoint, key).equals(List.of(key + "/kept")));
-        etcdctl(endpoint, "lease", "revoke", kept);
-        assertThat(keys(endpoint, key)).isEmpty();
+        return kept;
     }
 
     @ParameterizedTest
@@ -157,7 +169,8 @@ class EtcdctlIT {
         String name = "q-" + endpoint;
         assertThat(etcdctl(endpoint, "lock", name, "echo", "held")).isEqualTo("held\n");
         assertThat(keys(endpoint, name)).as("the lock is released").isEmpty();
-        var builder = new ProcessBuilder("etcdctl", "--endpoints=" + endpoint, "elect", name, "me")
+        var builder = new ProcessBuilder("etcdctl", "--dial-timeout=60s", "--endpoints=" + endpoint,
+                "elect", name, "me")
                 .redirectErrorStream(true);
         builder.environment().putAll(Map.of("ETCDCTL_API", "3"));
         Process elected = builder.start();

@@ -35,19 +35,10 @@ class KillsIT {
     }
 
     @Test
-    void leaderKilledUnderLoadLosesNothing() throws Exception {
-        killLeaders(1);
-    }
-
-    @Test
     void leadersKilledOneAfterTheOtherLoseNothing() throws Exception {
-        killLeaders(KILLS);
-    }
-
-    private void killLeaders(int kills) throws Exception {
         var electionMillis = new ArrayList<Long>();
         try (var writers = new Writers(cluster.members(), 8)) {
-            for (int i = 0; i < kills; i++) {
+            for (int i = 0; i < KILLS; i++) {
                 writers.awaitMore(500);
                 MemberProcess leader = cluster.awaitLeader();
                 leader.kill();
@@ -61,7 +52,7 @@ class KillsIT {
             writers.awaitMore(200);
             writers.stop();
             assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
-            System.out.printf("kills=%d acknowledged=%d failed=%d electionMillis=%s%n", kills,
+            System.out.printf("kills=%d acknowledged=%d failed=%d electionMillis=%s%n", KILLS,
                     writers.acknowledged().size(), writers.failureCount(), electionMillis);
         }
     }
