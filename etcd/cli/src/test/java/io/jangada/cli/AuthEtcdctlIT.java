@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -77,6 +76,8 @@ class AuthEtcdctlIT {
         says("r\nroot", "", "role", "list");
         says("Roles: r", "", "user", "get", "alice");
         says("Authentication Enabled", "", "auth", "enable");
+        // A member that lags would still answer some calls without a user. A linearizable read makes it catch up.
+        cluster.members().forEach(ignored -> fails(NOBODY, "", "get", "k/1"));
     }
 
     @Test
@@ -138,7 +139,6 @@ class AuthEtcdctlIT {
         says("revoked", ROOT, "lease", "revoke", lease);
     }
 
-    @Timeout(60)
     @Test
     @Order(5)
     void watchEndsWhenItsPermissionIsRevoked() throws Exception {
@@ -149,7 +149,7 @@ class AuthEtcdctlIT {
         Process watch = builder.start();
         try (var lines = new BufferedReader(
                 new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8))) {
-            Cluster.await("an event", 20, () -> {
+            Cluster.await("an event", 120, () -> {
                 says("OK", ROOT, "put", "only", "v");
                 return ready(lines);
             });

@@ -30,7 +30,8 @@ class ByteArgumentsIT {
         try (var cluster = new Cluster(1, folder).start()) {
             for (String locale : List.of("C", "C.UTF-8")) {
                 Program.Result result = Program.run(
-                        Map.of("JANGADA_ENDPOINTS", cluster.endpoints()),
+                        Map.of("JANGADA_ENDPOINTS", cluster.endpoints(), "JANGADA_COMMAND_TIMEOUT",
+                                "60s"),
                         List.of("sh", script.toString(), Program.path(), locale));
 
                 assertThat(result.output()).as(locale).isEqualTo("""

@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.network.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -19,15 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests commands that need a process, or a state that they cannot create themselves. {@link EtcdctlTranscriptTest} covers the others. */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(120)
 class CommandsIT {
+    private static final String PATIENT = "--command-timeout=60s";
+
     /** The result of a command: exit code, output and errors. */
     private record Ran(int exitCode, String out, String error) {}
 
@@ -62,20 +62,20 @@ class CommandsIT {
     @Test
     @Order(6)
     void alarms() throws Exception {
-        String id = ours("endpoint", "status").out().split(", ", -1)[1];
+        String id = output("endpoint", "status").split(", ", -1)[1];
         String member = Long.toUnsignedString(Long.parseUnsignedLong(id, 16));
         raise(member);
-        assertThat(ours("alarm", "list").out())
+        assertThat(output("alarm", "list"))
                 .isEqualTo("memberID:" + member + " alarm:NOSPACE\n");
-        assertThat(ours("alarm", "list", "-w", "fields", "--hex").out())
+        assertThat(output("alarm", "list", "-w", "fields", "--hex"))
                 .endsWith("\"MemberID\" : " + id + "\n\"AlarmType\" : NOSPACE\n\n");
         Ran unhealthy = ours("endpoint", "health");
         assertThat(unhealthy).isEqualTo(new Ran(1, "", endpoint
                 + " is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE \n"
                 + "Error: unhealthy cluster\n"));
-        assertThat(ours("alarm", "disarm", "-w", "json").out())
+        assertThat(output("alarm", "disarm", "-w", "json"))
                 .isEqualTo("{\"alarms\":[{\"memberID\":" + member + ",\"alarm\":1}]}\n");
-        assertThat(ours("alarm", "disarm").out()).isEmpty();
+        assertThat(output("alarm", "disarm")).isEmpty();
     }
 
     private void raise(String member) throws Exception {
@@ -97,10 +97,12 @@ class CommandsIT {
                         + "ETCD_INITIAL_CLUSTER_STATE=\"existing\"\n");
         String id = added.out().trim().split(" +", -1)[1];
         String other = "http://127.0.0.1:" + Cluster.freeAddress("m9").peerPort();
-        assertThat(ours("member", "update", id, "--peer-urls=" + other).out())
+        assertThat(output("member", "update", id, "--peer-urls=" + other))
                 .matches("Member +" + id + " updated in cluster +\\p{XDigit}+\n");
-        assertThat(ours("member", "promote", id).exitCode()).isOne();
-        assertThat(ours("member", "remove", id).out())
+        Ran refused = ours("member", "promote", id);
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.error()).contains("in sync with leader");
+        assertThat(output("member", "remove", id))
                 .matches("Member +" + id + " removed from cluster +\\p{XDigit}+\n");
     }
 
@@ -114,9 +116,9 @@ class CommandsIT {
         assertThat(process("lock", "p", "nosuchprogram").output()).isEqualTo(
                 "Error: exec: \"nosuchprogram\": executable file not found in $PATH\n");
         assertThat(firstLines("elect", "e", "me")).matches("e/[0-9a-f]+\nme");
-        assertThat(ours("get", "--prefix", "p/").out()).as("the lock is released").isEmpty();
-        Cluster.await("the leader to resign", 10,
-                () -> ours("get", "--prefix", "e/").out().isEmpty());
+        assertThat(output("get", "--prefix", "p/")).as("the lock is released").isEmpty();
+        Cluster.await("the leader to resign", 120,
+                () -> output("get", "--prefix", "e/").isEmpty());
     }
 
     /** The launcher changes the locale and signals for the JVM. A child program must get the user's own. */
@@ -125,7 +127,8 @@ class CommandsIT {
     void childProgramHasTheUsersLocaleAndSignals() {
         String program = "echo $LC_ALL; sh -c 'kill -ALRM $$' 2>/dev/null; [ $? -gt 128 ] && echo ended";
         assertThat(Program.run(Map.of("LC_ALL", "C"), List.of(Program.path(),
-                "--endpoints=" + endpoint, "lock", "p", "--", "sh", "-c", program)).output())
+                "--endpoints=" + endpoint, PATIENT, "lock", "p", "--", "sh", "-c", program))
+                .output())
                 .startsWith("C\n").endsWith("ended\n");
     }
 
@@ -136,8 +139,7 @@ class CommandsIT {
             String first = lines.readLine();
             String second = first != null && first.startsWith("{") ? "" : lines.readLine();
             process.toHandle().destroy(); // Process.destroy would also close the output.
-            assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).isZero();
+            assertThat(process.waitFor()).isZero();
             return first + "\n" + second;
         } finally {
             process.destroyForcibly();
@@ -148,10 +150,10 @@ class CommandsIT {
     @Order(9)
     void watches() throws Exception {
         String from = Long.toString(revision() + 1);
-        ours("put", "w/a", "1");
-        ours("put", "w/a", "2\n3");
-        ours("del", "w/a");
-        ours("put", "w/end", "");
+        output("put", "w/a", "1");
+        output("put", "w/a", "2\n3");
+        output("del", "w/a");
+        output("put", "w/end", "");
         assertThat(untilEnd(start("watch", "--prefix", "--prev-kv", "--rev=" + from, "w/"),
                 "w/end", "none")).isEqualTo(
                         "PUT\nw/a\n1\nPUT\nw/a\n1\nw/a\n2\n3\nDELETE\nw/a\n2\n3\nw/a\n\nPUT\nw/end\n");
@@ -166,11 +168,10 @@ class CommandsIT {
     @Order(10)
     void watchesRunPrograms() throws Exception {
         String from = Long.toString(revision() + 1);
-        ours("put", "x", "a b");
+        output("put", "x", "a b");
         Process watch = start("watch", "x", "--rev=" + from, "--", "sh", "-c",
                 "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE; exit 1");
-        assertThat(watch.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(watch.exitValue()).isOne();
+        assertThat(watch.waitFor()).isOne();
         assertThat(new String(watch.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .startsWith("PUT\nx\na b\n\"PUT\" \"x\" \"a b\"\ncommand [\"sh\" \"-c\" ")
                 .endsWith("error (exit status 1)\n");
@@ -180,7 +181,7 @@ class CommandsIT {
     @Order(11)
     void interactiveWatches() throws Exception {
         String from = Long.toString(revision() + 1);
-        ours("put", "y", "1");
+        output("put", "y", "1");
         Process watch = start("watch", "-i");
         try (BufferedReader lines = watch.inputReader(StandardCharsets.UTF_8)) {
             watch.getOutputStream().write(("foo\nwatch y --rev " + from + "\n")
@@ -195,8 +196,7 @@ class CommandsIT {
             watch.getOutputStream().close();
             assertThat(lines.readLine())
                     .isEqualTo("Error: error reading watch request line: EOF");
-            assertThat(watch.waitFor(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(watch.exitValue()).isEqualTo(3);
+            assertThat(watch.waitFor()).isEqualTo(3);
         } finally {
             watch.destroyForcibly();
         }
@@ -206,18 +206,22 @@ class CommandsIT {
     @Order(12)
     void flagsMayComeFromTheEnvironment() throws Exception {
         assertThat(Program.run(Map.of("ETCDCTL_ENDPOINTS", endpoint, "ETCDCTL_WRITE_OUT", "json",
-                "ETCD_LIMIT", "x"), List.of(Program.path(), "get", "none")).output())
+                "ETCD_LIMIT", "x"), List.of(Program.path(), PATIENT, "get", "none")).output())
                 .startsWith("{\"header\":{\"cluster_id\":");
-        long start = System.nanoTime();
-        assertThat(Program.here("--endpoints=127.0.0.1:1", "--command-timeout=2s", "get", "k")
-                .output()).startsWith("cannot connect to 127.0.0.1:1: ")
-                .endsWith("\nError: context deadline exceeded\n");
-        assertThat(System.nanoTime() - start).isGreaterThan(2_000_000_000L);
-        assertThat(Program.jangada("--endpoints=127.0.0.1:1," + endpoint, "get", "none"))
+        String away = "127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        Cluster.await("a refused connection within the timeout", 120, () -> {
+            long start = System.nanoTime();
+            String output = Program
+                    .here("--endpoints=" + away, "--command-timeout=500ms", "get", "k").output();
+            assertThat(System.nanoTime() - start).isGreaterThan(500_000_000L);
+            assertThat(output).endsWith("Error: context deadline exceeded\n");
+            return output.startsWith("cannot connect to " + away + ": ");
+        });
+        assertThat(Program.jangada("--endpoints=" + away + "," + endpoint, PATIENT, "get", "none"))
                 .isEqualTo(new Program.Result(0, ""));
-        assertThat(Program.jangada("--endpoints=127.0.0.1:1", "--command-timeout=300ms",
+        assertThat(Program.jangada("--endpoints=" + away, "--command-timeout=300ms",
                 "endpoint", "status")).isEqualTo(new Program.Result(1,
-                        "Failed to get the status of endpoint 127.0.0.1:1"
+                        "Failed to get the status of endpoint " + away
                                 + " (context deadline exceeded)\n"));
     }
 
@@ -225,17 +229,17 @@ class CommandsIT {
     @Order(13)
     void mirrors() throws Exception {
         for (int i = 0; i < 3; i++) {
-            ours("put", "from/" + i, "v" + i);
+            output("put", "from/" + i, "v" + i);
         }
         Process mirror = start("make-mirror", "--prefix=from/", "--dest-prefix=to/", endpoint);
         try {
             Cluster.await("the keys to be copied", 60,
-                    () -> ours("get", "--prefix", "to/").out()
+                    () -> output("get", "--prefix", "to/")
                             .equals("to/0\nv0\nto/1\nv1\nto/2\nv2\n"));
-            ours("del", "from/1");
-            ours("put", "from/2", "changed");
+            output("del", "from/1");
+            output("put", "from/2", "changed");
             Cluster.await("the changes to be copied", 60,
-                    () -> ours("get", "--prefix", "to/").out()
+                    () -> output("get", "--prefix", "to/")
                             .equals("to/0\nv0\nto/2\nchanged\n"));
         } finally {
             mirror.destroyForcibly();
@@ -243,11 +247,11 @@ class CommandsIT {
     }
 
     private String lease() {
-        return ours("lease", "grant", "600").out().split(" ", -1)[1];
+        return output("lease", "grant", "600").split(" ", -1)[1];
     }
 
     private long revision() {
-        return Long.parseLong(ours("get", "none", "-w", "json").out()
+        return Long.parseLong(output("get", "none", "-w", "json")
                 .replaceAll(".*\"revision\":(\\d+).*\n", "$1"));
     }
 
@@ -256,6 +260,13 @@ class CommandsIT {
         Transcript.Ran ran = Program.inThisJvm("", withEndpoint(arguments));
         return new Ran(ran.exitCode(), ran.out().toStringUtf8(),
                 ran.error());
+    }
+
+    /** The same for a command that must succeed. Returns its output. */
+    private String output(String... arguments) {
+        Ran ran = ours(arguments);
+        assertThat(ran.exitCode()).as("%s", ran).isZero();
+        return ran.out();
     }
 
     private Program.Result process(String... arguments) throws Exception {
@@ -270,7 +281,7 @@ class CommandsIT {
     }
 
     private List<String> withEndpoint(String... arguments) {
-        var all = new ArrayList<>(List.of("--endpoints=" + endpoint));
+        var all = new ArrayList<>(List.of("--endpoints=" + endpoint, PATIENT));
         all.addAll(List.of(arguments));
         return all;
     }

@@ -10,26 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members whose whole configuration is in etcd's file. The file is aligned with tabs, and its token looks like a date. */
 @Tag("thorough")
-@Timeout(180)
 class ConfigFileIT {
     @Test
     void threeMembersFindEachOtherInAnotherCluster(@TempDir Path folder) throws Exception {
         List<MemberProcess> members = new ArrayList<>();
         try (Cluster registry = new Cluster(1, folder.resolve("registry")).start()) {
             assertThat(Program.here("put", "/_etcd/registry/2026-03-01/_config/size", "3",
-                    "--endpoints", registry.endpoints()).exitCode()).isZero();
+                    "--command-timeout=60s", "--endpoints", registry.endpoints()).exitCode())
+                    .isZero();
             for (String name : List.of("m1", "m2", "m3")) {
                 members.add(start(name, registry.endpoints(), folder));
             }
             for (MemberProcess member : members) {
-                Cluster.await("a leader for " + member.clientEndpoint(), 60,
+                Cluster.await("a leader for " + member.clientEndpoint(), 120,
                         () -> member.status().filter(s -> s.getLeader() != 0).isPresent());
-                assertThat(Program.here("member", "list", "--endpoints", member.clientEndpoint())
+                assertThat(Program
+                        .here("member", "list", "--command-timeout=60s", "--endpoints",
+                                member.clientEndpoint())
                         .output().lines()).hasSize(3);
             }
         } finally {

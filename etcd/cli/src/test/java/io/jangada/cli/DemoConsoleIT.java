@@ -167,7 +167,7 @@ class DemoConsoleIT {
         String victim = leader();
         String other = NAMES.get((NAMES.indexOf(victim) + 1) % NAMES.size());
         demo.act(victim, "cut-off");
-        assertThat(tryPut(victim, "from the victim")).isFalse();
+        assertThat(tryPut(victim, "from the victim", 1)).isFalse();
         showsAnotherThan(victim);
 
         put(other, "during the cut");
@@ -244,12 +244,13 @@ class DemoConsoleIT {
 
     /** Repeats the put until it succeeds: an election may be under way. */
     private static void put(String member, String key) throws Exception {
-        await(member + " accepts a put", () -> tryPut(member, key));
+        await(member + " accepts a put", () -> tryPut(member, key, 10));
     }
 
-    private static boolean tryPut(String member, String key) throws Exception {
-        return demo.send(demo.request(at(member) + "/v3/kv/put").header("Grpc-Timeout", "1S")
-                .POST(BodyPublishers.ofString("{\"key\":\"" + base64(key) + "\"}")))
+    private static boolean tryPut(String member, String key, int seconds) throws Exception {
+        return demo
+                .send(demo.request(at(member) + "/v3/kv/put").header("Grpc-Timeout", seconds + "S")
+                        .POST(BodyPublishers.ofString("{\"key\":\"" + base64(key) + "\"}")))
                 .statusCode() == 200;
     }
 

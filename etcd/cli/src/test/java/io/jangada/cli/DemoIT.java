@@ -74,13 +74,14 @@ class DemoIT {
 
     private static void putGreeting(RunningDemo demo) throws Exception {
         String all = String.join(",", demo.endpoints());
-        assertThat(Program.jangada("put", "--endpoints=" + all, "greeting", "hello").exitCode())
-                .isZero();
+        await("a put", () -> Program.here("put", "--endpoints=" + all, "greeting", "hello")
+                .exitCode() == 0);
     }
 
     private static void hasGreeting(RunningDemo demo) throws Exception {
         for (String endpoint : demo.endpoints()) {
-            Program.Result read = Program.jangada("get", "--endpoints=" + endpoint, "greeting");
+            Program.Result read = Program.here("get", "--command-timeout=60s",
+                    "--endpoints=" + endpoint, "greeting");
             assertThat(read.output()).contains("hello");
         }
     }

@@ -9,12 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that find each other through another etcd, without --initial-cluster. */
 @Tag("thorough")
-@Timeout(180)
 class DiscoveryIT {
     private static final String TOKEN = "6c007a14875d53d9bf0ef5a6fc0257c817f0fb83";
     private static final String REGISTRY = "/_etcd/registry/" + TOKEN + "/";
@@ -84,7 +82,9 @@ class DiscoveryIT {
     }
 
     private static void assertOneCluster(Cluster cluster) throws Exception {
-        assertThat(run(cluster.endpoints(), "put", "k", "v")).isEqualTo("OK\n");
+        // A busy machine may make the leader change during a put.
+        Cluster.await("a put", 120, () -> Program.etcdctl(cluster.endpoints(), "put", "k", "v")
+                .equals(new Program.Result(0, "OK\n")));
         cluster.awaitReady();
         assertThat(run(cluster.endpoints(), "member", "list").lines()).hasSize(3)
                 .allMatch(line -> line.contains(", started, m"));

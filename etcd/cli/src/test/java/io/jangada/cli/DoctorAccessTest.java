@@ -33,10 +33,11 @@ class DoctorAccessTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
+    private int timeoutMillis = 400;
 
     /** Runs the command until its output has all of {@code wanted}. A call may time out on a machine that stalls. */
     private static String await(Supplier<Program.Result> doctor, String... wanted) {
-        long endNanos = System.nanoTime() + Duration.ofSeconds(40).toNanos();
+        long endNanos = System.nanoTime() + Duration.ofMinutes(3).toNanos();
         String output;
         do {
             output = doctor.get().output().replaceAll(" +", " ");
@@ -45,9 +46,12 @@ class DoctorAccessTest {
         return output;
     }
 
-    private static Program.Result doctor(String endpoint, String... more) {
+    /* Some of the doctor's calls wait out their timeout, so it begins short. It grows until it suffices for this machine. */
+    private Program.Result doctor(String endpoint, String... more) {
+        timeoutMillis += 100;
         return Program.here(Stream
-                .concat(Stream.of("doctor", "--endpoints=" + endpoint, "--command-timeout=500ms"),
+                .concat(Stream.of("doctor", "--endpoints=" + endpoint,
+                        "--command-timeout=" + timeoutMillis + "ms"),
                         Stream.of(more))
                 .toArray(String[]::new));
     }

@@ -17,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code jangada doctor} with real directories, ports, certificates and a member. Warnings about this machine's disk or limits may come. */
 class DoctorCommandTest {
+    /** No disk is so slow that a force takes this election timeout. */
+    private static final String PATIENT = "--election-timeout=50000";
+
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
@@ -26,10 +29,9 @@ class DoctorCommandTest {
                 .toArray(String[]::new));
     }
 
-    /* No disk is so slow that a force takes this election timeout. */
     private Program.Result doctorServer(String... more) throws IOException {
         List<String> flags = ServerHere.flags(folder.resolve("data"), more);
-        flags.add("--election-timeout=50000");
+        flags.add(PATIENT);
         return doctorServer(flags);
     }
 
@@ -58,7 +60,7 @@ class DoctorCommandTest {
 
     @Test
     void aRunningMemberIsSoundAndHoldsItsDirectoryAndPorts() throws Exception {
-        try (ServerHere server = new ServerHere(folder)) {
+        try (ServerHere server = new ServerHere(folder, PATIENT)) {
             String report = server.run("doctor").output();
             assertThat(report.lines()).as("only this machine may be slow or full")
                     .allMatch(line -> line.matches("(ok | |warning +(fsync|pauses|disk) ).*"));
@@ -73,7 +75,7 @@ class DoctorCommandTest {
 
     @Test
     void anAlarmIsAProblemAndAMemberThatNeverStartedAWarning() throws Exception {
-        try (ServerHere server = new ServerHere(folder, "--quota-backend-bytes=1000000")) {
+        try (ServerHere server = new ServerHere(folder, PATIENT, "--quota-backend-bytes=1000000")) {
             server.output("member", "add", "m2", "--learner",
                     "--peer-urls=http://127.0.0.1:" + FreePorts.reserve(1).getFirst());
             Program.Result warned = server.run("doctor", "-w", "json");

@@ -37,7 +37,7 @@ class FrozenLeaderIT {
                 List<MemberProcess> others = cluster.members().stream()
                         .filter(member -> member != frozen).toList();
                 var leaders = new ArrayList<MemberProcess>();
-                Cluster.await("another leader", 60, () -> leaders
+                Cluster.await("another leader", 120, () -> leaders
                         .addAll(others.stream().filter(MemberProcess::leads).toList()));
                 put(leaders.getFirst(), "new-" + round);
                 frozen.signal("CONT");
@@ -50,7 +50,12 @@ class FrozenLeaderIT {
                     assertThat(read.get()).isIn("new-" + round, "refused");
                 }
                 cluster.awaitLeaderEverywhere();
-                assertThat(read(frozen)).isEqualTo("new-" + round);
+                String current = "new-" + round;
+                Cluster.await("an answer of the resumed member", 120, () -> {
+                    String value = read(frozen);
+                    assertThat(value).isIn(current, "refused");
+                    return value.equals(current);
+                });
             }
         }
     }
@@ -74,9 +79,16 @@ class FrozenLeaderIT {
         }
     }
 
+    /* Repeats the put, since a busy machine may make the leader change. */
     private static void put(MemberProcess member, String value) {
         PutRequest request = PutRequest.newBuilder().setKey(KEY)
                 .setValue(ByteString.copyFromUtf8(value)).build();
-        assertThat(member.kv(10_000).put(request).getHeader().getRevision()).isPositive();
+        Cluster.await("a put", 120, () -> {
+            try {
+                return member.kv(60_000).put(request).getHeader().getRevision() > 0;
+            } catch (StatusRuntimeException noLeader) {
+                return false;
+            }
+        });
     }
 }

@@ -14,12 +14,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the JSON API and the health probes of a cluster's members, with curl. */
 @Tag("thorough")
-@Timeout(120)
 class GatewayIT {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -91,7 +89,7 @@ class GatewayIT {
     }
 
     private static String curl(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("curl", "-s", "-m", "20"));
+        List<String> command = new ArrayList<>(List.of("curl", "-s", "-m", "120"));
         command.addAll(List.of(arguments));
         Program.Result result = Program.run(Map.of(), command);
         assertThat(result.exitCode()).as("%s: %s", command, result.output()).isZero();

@@ -52,7 +52,7 @@ class IdleClientsIT {
     private static void put(MemberProcess member, int count) {
         ByteString value = ByteString.copyFrom(new byte[150_000]);
         for (int i = 0; i < count; i++) {
-            assertThat(member.kv(30_000)
+            assertThat(member.kv(120_000)
                     .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key" + i % 100))
                             .setValue(value).build())
                     .hasHeader()).isTrue();

@@ -28,7 +28,7 @@ class MembershipIT {
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
         assumeTrue(Program.hasEtcdctl(), "needs etcdctl (Debian: etcd-client)");
-        cluster = new Cluster(3, folder).start();
+        cluster = new Cluster(3, folder, Cluster.STEADY).start();
     }
 
     /** The new member gets its state by a snapshot, which must not swallow its question for the others' hashes. */
@@ -40,7 +40,7 @@ class MembershipIT {
                     "--peer-urls=" + address.peerUrl());
             MemberProcess learner = small.join(address, MemberProcess.JAVA_OPTIONS,
                     "--initial-corrupt-check");
-            Cluster.await("the learner to be ready", 60, learner::isReady);
+            Cluster.await("the learner to be ready", 120, learner::isReady);
             assertThat(learner.logged()).contains("initial corruption checking passed");
         }
     }
@@ -53,6 +53,7 @@ class MembershipIT {
             Map.Entry<String, String> written = writers.acknowledged().entrySet().iterator()
                     .next();
             String there = cluster.endpoints();
+            String unused = Cluster.freeAddress("m5").peerUrl();
             DemoMember.Address address = Cluster.freeAddress("m4");
             String added = etcdctl(there, "member", "add", "m4", "--learner",
                     "--peer-urls=" + address.peerUrl());
@@ -61,30 +62,30 @@ class MembershipIT {
             String id = added.replaceAll("(?s)Member +([0-9a-f]+) added.*", "$1");
             awaitLine(there, id, ".* unstarted, .* true");
             assertRefused("etcdserver: too many learner members in cluster", there, "member",
-                    "add", "m5", "--learner", "--peer-urls=http://127.0.0.1:1");
+                    "add", "m5", "--learner", "--peer-urls=" + unused);
             assertRefused("etcdserver: Peer URLs already exists", there, "member", "add", "m5",
-                    "--peer-urls=http://127.0.0.1:1," + address.peerUrl());
+                    "--peer-urls=" + unused + "," + address.peerUrl());
             assertRefused(NOT_IN_SYNC, there, "member", "promote", id);
 
-            MemberProcess learner = cluster.join(address);
+            MemberProcess learner = join(address);
             awaitLine(there, id, ".* started, m4, .*");
-            Cluster.await("the learner to be ready", 30, learner::isReady);
+            Cluster.await("the learner to be ready", 120, learner::isReady);
             String at = learner.clientEndpoint();
             assertRefused("etcdserver: rpc not supported for learner", at, "put", "k", "v");
             assertRefused("etcdserver: rpc not supported for learner", at, "get", "k");
             assertThat(etcdctl(at, "get", "--consistency=s", written.getKey()))
                     .isEqualTo(written.getKey() + "\n" + written.getValue() + "\n");
 
-            Cluster.await("the learner to be promoted", 60, () -> isPromoted(there, id));
+            Cluster.await("the learner to be promoted", 120, () -> isPromoted(there, id));
             awaitLine(there, id, ".* false");
             assertRefused("etcdserver: can only promote a learner member", there, "member",
                     "promote", id);
-            Cluster.await("the member to know that it votes", 30,
+            Cluster.await("the member to know that it votes", 120,
                     () -> Program.etcdctl(at, "put", "k", "v").exitCode() == 0);
 
             etcdctl(there, "member", "update", id,
-                    "--peer-urls=" + address.peerUrl() + ",http://localhost:1");
-            awaitLine(there, id, ".*http://localhost:1,.*");
+                    "--peer-urls=" + address.peerUrl() + "," + unused);
+            awaitLine(there, id, ".*" + unused + ",.*");
 
             assertRefused("etcdserver: member not found", there, "member", "remove", "1234");
             assertThat(etcdctl(there, "member", "remove", id)).contains("removed from cluster");
@@ -115,8 +116,8 @@ class MembershipIT {
                 String added = etcdctl(cluster.endpoints(), "member", "add", address.name(),
                         "--peer-urls=" + address.peerUrl());
                 String id = added.replaceAll("(?s)Member +([0-9a-f]+) added.*", "$1");
-                MemberProcess joined = cluster.join(address);
-                Cluster.await("the new member to vote, and to serve", 60,
+                MemberProcess joined = join(address);
+                Cluster.await("the new member to vote, and to serve", 120,
                         () -> votes(cluster, id) && joined.status().isPresent());
                 MemberProcess old = first.get(i);
                 etcdctl(joined.clientEndpoint(), "member", "remove",
@@ -129,6 +130,10 @@ class MembershipIT {
             assertThat(cluster.members()).doesNotContainAnyElementsOf(first).hasSize(3);
             assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
         }
+    }
+
+    private MemberProcess join(DemoMember.Address address) throws IOException {
+        return cluster.join(address, MemberProcess.JAVA_OPTIONS, Cluster.STEADY);
     }
 
     /* The learner may be behind at any moment, because the writers continue. */
@@ -149,7 +154,7 @@ class MembershipIT {
      * change.
      */
     private static void awaitLine(String endpoints, String id, String pattern) {
-        Cluster.await("a member like \"" + pattern + "\"", 30,
+        Cluster.await("a member like \"" + pattern + "\"", 120,
                 () -> etcdctl(endpoints, "member", "list").lines()
                         .filter(line -> line.startsWith(id)).findAny().orElse("")
                         .matches(pattern));

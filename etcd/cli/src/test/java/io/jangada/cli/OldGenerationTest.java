@@ -3,6 +3,8 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,12 +62,16 @@ class OldGenerationTest {
 
         public static void main(String[] args) throws InterruptedException {
             OldGeneration.collectWhenDoubled();
+            List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(MemoryPoolMXBean::isUsageThresholdSupported).toList();
             byte[][] kept = new byte[32][];
             long largest = 0;
             for (int i = 0; i < 1_024; i++) {
                 kept[i % kept.length] = new byte[1 << 20];
                 largest = Math.max(largest, Runtime.getRuntime().totalMemory());
-                Thread.sleep(Duration.ofMillis(1)); // Lets the notification thread run.
+                while (pools.stream().anyMatch(MemoryPoolMXBean::isUsageThresholdExceeded)) {
+                    Thread.sleep(Duration.ofMillis(1)); // The notification thread has yet to collect.
+                }
             }
             System.out.println(largest >> 20);
         }

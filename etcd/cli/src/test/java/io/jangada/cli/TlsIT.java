@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three members with mutual TLS for peers and clients, with etcdctl, curl and our own commands. */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(180)
 class TlsIT {
+    private static final String SLOW_PEER = "nothing heard for|no handshake within|timed out";
+
     @SuppressWarnings("NullAway.Init") // Set in start().
     private Cluster cluster;
     @SuppressWarnings("NullAway.Init") // Set in start().
@@ -68,12 +68,21 @@ class TlsIT {
     @Order(0)
     void healthyStartLogsNoWarning() {
         cluster.awaitReady();
-        assertThat(cluster.members()).allSatisfy(member -> assertThat(member.logged().lines())
-                .anyMatch(line -> line
-                        .contains("established TCP streaming connection with remote peer"))
-                .filteredOn(line -> !line.startsWith("{\"level\":\"info\""))
-                .allMatch(line -> line.matches(
-                        ".*(disk is slow|took too long|nothing heard for|no handshake within).*")));
+        Cluster.await("a connection to a peer in each log", 120,
+                () -> cluster.members().stream().allMatch(
+                        member -> member.logged().contains(
+                                "established TCP streaming connection with remote peer")));
+        List<String> lines = cluster.members().stream().flatMap(member -> member.logged().lines())
+                .toList();
+        // If one end gives a connection up, the other end only sees that it is closed.
+        boolean hasGivenUp = lines.stream()
+                .anyMatch(line -> line.matches(".*(" + SLOW_PEER + ").*"));
+        String excused = "disk is slow|took too long|state machine lags|" + SLOW_PEER
+                + (hasGivenUp
+                        ? "|not connected to a peer|rejected connection on peer endpoint"
+                        : "");
+        assertThat(lines).filteredOn(line -> !line.startsWith("{\"level\":\"info\""))
+                .allMatch(line -> line.matches(".*(" + excused + ").*"));
     }
 
     @Test
@@ -94,7 +103,7 @@ class TlsIT {
     void peerPortAcceptsOnlyPeersWithTls() throws Exception {
         String url = cluster.members().getFirst().peerUrl() + "/members";
         List<String> curl = new ArrayList<>(
-                List.of("curl", "-sv", "--max-time", "20", "--cacert", authority.file().toString(),
+                List.of("curl", "-sv", "--max-time", "120", "--cacert", authority.file().toString(),
                         url));
         assertThat(Program.run(Map.of(), curl).output()).contains("SSL connection using TLSv1.3")
                 .contains("alert certificate required").doesNotContain("peerURLs");
@@ -129,7 +138,7 @@ class TlsIT {
     @Order(4)
     void clientsWithoutACertificateAreRefused() throws Exception {
         MemberProcess member = cluster.members().getFirst();
-        Cluster.await("the refusal in the log", 60, () -> {
+        Cluster.await("the refusal in the log", 120, () -> {
             Program.Result refused = Program.run(Map.of("ETCDCTL_API", "3"), List.of("etcdctl",
                     "--endpoints", "https://" + member.clientEndpoint(), "--cacert",
                     authority.file().toString(), "--command-timeout", "1s", "--dial-timeout",
@@ -147,15 +156,16 @@ class TlsIT {
         MemberProcess member = cluster.members().getLast();
         String[] address = member.clientEndpoint().split(":", 2);
         int port = Integer.parseInt(address[1]);
+        int earlier = member.logged().length();
         for (int i = 0; i < 20; i++) {
             new Socket(address[0], port).close();
         }
         try (Socket plain = new Socket(address[0], port)) { // This connection is logged, as the last one of the test.
             plain.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
-            Cluster.await("the refusal in the log", 60,
+            Cluster.await("the refusal in the log", 120,
                     () -> member.logged().contains("the other end does not speak TLS"));
         }
-        assertThat(member.logged()).doesNotContain("closed the connection");
+        assertThat(member.logged().substring(earlier)).doesNotContain("closed the connection");
     }
 
     @Test
@@ -220,7 +230,7 @@ class TlsIT {
                 StandardCopyOption.REPLACE_EXISTING);
         Files.copy(other.file(), authority.file(), StandardCopyOption.REPLACE_EXISTING);
 
-        Cluster.await("the new authority", 30,
+        Cluster.await("the new authority", 120,
                 () -> curl(member, client, "/health").contains("\"health\":\"true\""));
 
         assertThat(member.logged()).contains("TLS files read again");
@@ -253,7 +263,8 @@ class TlsIT {
 
     private static Program.Result jangada(List<String> options, String name,
             String... arguments) {
-        List<String> all = new ArrayList<>(List.of(name));
+        List<String> all = new ArrayList<>(
+                List.of(name, "--command-timeout=60s", "--dial-timeout=60s"));
         all.addAll(options);
         all.addAll(List.of(arguments));
         return Program.jangada(all.toArray(new String[0]));

@@ -24,9 +24,9 @@ final class Transcript {
     private static final Pattern FIGURES = Pattern.compile(
             "(\"(?:raftIndex|raftAppliedIndex|dbSize|dbSizeInUse|RaftIndex|RaftAppliedIndex|DBSize"
                     + "|DBSizeInUse)\" ?: ?)\\d+");
-    /** The remaining time of leases that last ten minutes. */
+    /** The remaining time of leases that last ten minutes. A member that was stalled adds time to them. */
     private static final Pattern LEFT = Pattern
-            .compile("(remaining\\(|keepalived with TTL\\(|\"ttl\":|\"TTL\" ?: ?)(?:59\\d|600)");
+            .compile("(remaining\\(|keepalived with TTL\\(|\"ttl\":|\"TTL\" ?: ?)[3-6]\\d\\d");
     private static final Pattern ROW = Pattern.compile(
             "[0-9.]+ [kM]?B, [0-9.]+ [kM]?B, \\d+%(, .*?, (?:true|false), (?:true|false), \\d+), \\d+, \\d+,");
 

@@ -31,7 +31,7 @@ class WalLimitIT {
                 var ignored = member.kv(60_000).put(put);
             }
 
-            Cluster.await("the first file is gone", 30, () -> Files.notExists(first));
+            Cluster.await("the first file is gone", 120, () -> Files.notExists(first));
         }
     }
 }

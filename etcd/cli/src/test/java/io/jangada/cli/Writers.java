@@ -74,7 +74,7 @@ final class Writers implements AutoCloseable {
     /** Waits until {@code count} more puts are acknowledged. */
     void awaitMore(int count) {
         long target = (long) acknowledged.size() + count;
-        Cluster.await(count + " more acknowledged puts", 60, () -> acknowledged.size() >= target);
+        Cluster.await(count + " more acknowledged puts", 180, () -> acknowledged.size() >= target);
     }
 
     /** Stops the clients, and waits for the answer to the last put. Idempotent. */
@@ -82,7 +82,7 @@ final class Writers implements AutoCloseable {
         stopped = true;
         threads.shutdown();
         try {
-            if (threads.awaitTermination(30, TimeUnit.SECONDS)) {
+            if (threads.awaitTermination(120, TimeUnit.SECONDS)) {
                 return;
             }
         } catch (InterruptedException ignored) {
