@@ -30,9 +30,10 @@ class DemoIT {
     }
 
     @Test
+    @Tag("older-upgrades")
     void goesOnWithTheDirectoryOfARelease(@TempDir Path folder) throws Exception {
         List<String> endpoints;
-        try (var released = RunningDemo.start(Release.earlier().getFirst().launcher().toString(),
+        try (var released = RunningDemo.start(Release.withVersion(1).launcher().toString(),
                 folder)) {
             endpoints = released.endpoints();
             putGreeting(released);

@@ -12,8 +12,10 @@ import io.jangada.cli.MixedCluster.Heap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("thorough")
 @Tag("older-upgrades")
+@Timeout(value = 1, unit = TimeUnit.HOURS) // A test may have to build three releases.
 class OlderUpgradesIT {
     private static final List<Heap> THREE = List.of(DEFAULT, DEFAULT, DEFAULT);
     private static final List<String> FLAGS = List.of(LargeRequests.ADMIT_COMPARES);
