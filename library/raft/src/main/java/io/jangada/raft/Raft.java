@@ -364,9 +364,8 @@ final class Raft {
             case Message.AppendReject m -> {
                 return role.handleAppendReject(m);
             }
-            case Message.VoteRequest m -> election.handleRequest(VoteKind.VOTE, m.from(), m.term(),
-                    m.last());
-            case Message.VoteResponse m -> role.handleVote(VoteKind.VOTE, m.from(), m.granted());
+            case Message.VoteRequest m -> succession.handleVoteRequest(m);
+            case Message.VoteResponse m -> succession.handleVoteResponse(m);
             case Message.PreVoteRequest m -> succession.handlePreVoteRequest(m);
             case Message.PreVoteResponse m -> role.handleVote(VoteKind.PRE_VOTE, m.from(),
                     m.granted());

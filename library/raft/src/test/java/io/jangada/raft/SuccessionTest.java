@@ -3,6 +3,7 @@ package io.jangada.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import java.util.Comparator;
 import java.util.List;
@@ -149,6 +150,72 @@ class SuccessionTest {
         network.tick(3, 20);
 
         assertLeads(network, 3, 2);
+    }
+
+    /** Members 2 and 3 do not hear each other, and each gets one of the two other votes. */
+    private static TestNetwork split() {
+        TestNetwork network = led(5).silence(1);
+        network.suppress(message -> message instanceof Message.PreVoteRequest
+                ? message.from() > 3 || message.to() < 4
+                : message instanceof Message.VoteRequest && message.to() != message.from() + 2);
+        gone(network, 2, 3, 4, 5);
+        assertThat(List.of(network.raft(2), network.raft(3)))
+                .allMatch(raft -> raft.roleName() == RoleName.CANDIDATE && raft.term() == 2);
+        network.heal();
+        return network.silence(1);
+    }
+
+    private static void refuse(TestNetwork network, long voter, long candidate) {
+        network.step(new Message.VoteResponse(voter, candidate, 2, false, EntryId.ZERO));
+    }
+
+    @Test
+    void aCandidateCampaignsAgainTwoTicksAfterTheLastVote() {
+        TestNetwork network = split();
+        refuse(network, 3, 2);
+        network.tick(2, 1);
+        refuse(network, 5, 2);
+
+        network.tick(2, 1);
+        assertThat(network.raft(2).term()).isEqualTo(2);
+        network.tick(2, 1);
+
+        assertLeads(network, 2, 3);
+    }
+
+    @Test
+    void onlyTheRivalThatGoesFirstCampaignsAgain() {
+        TestNetwork network = split();
+        EntryId last = network.raft(2).log().last();
+        network.step(new Message.VoteRequest(2, 3, 2, last, false, EntryId.ZERO));
+        network.step(new Message.VoteRequest(3, 2, 2, last, false, EntryId.ZERO));
+
+        network.tick(3, 2);
+        assertThat(network.raft(3).term()).isEqualTo(2);
+        network.tick(2, 2);
+
+        assertLeads(network, 2, 3);
+    }
+
+    @Test
+    void aCandidateWaitsForTheAnswersOfAMajority() {
+        TestNetwork network = split();
+
+        network.tick(2, 5);
+
+        assertThat(network.raft(2).roleName()).isEqualTo(RoleName.CANDIDATE);
+        assertThat(network.raft(2).term()).isEqualTo(2);
+    }
+
+    @Test
+    void aCandidateThatHearsTheWinnerDoesNotCampaignAgain() {
+        TestNetwork network = split();
+        refuse(network, 3, 2);
+        network.step(new Message.Heartbeat(3, 2, 2, 0, 0));
+
+        network.tick(2, 5);
+
+        assertThat(network.raft(2).leader()).isEqualTo(3);
     }
 
     static List<UnaryOperator<RaftConfig.Builder>> unsafeOptions() {
