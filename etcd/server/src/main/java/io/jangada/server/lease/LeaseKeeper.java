@@ -95,7 +95,7 @@ public final class LeaseKeeper {
             return;
         }
         postponeAfterStall();
-        if (isStandby) {
+        if (isStandby || isCatchingUp(status)) {
             clock.postpone(CHECK_NANOS);
         }
         followRole();
@@ -110,6 +110,11 @@ public final class LeaseKeeper {
         });
         dueNanos = time.nanos() + CHECK_NANOS;
         loop.schedule(() -> check(of), CHECK_NANOS);
+    }
+
+    /* A new leader renews no lease until it has applied the entries of its predecessors. So that time does not count. */
+    private boolean isCatchingUp(RaftStatus status) {
+        return clock.isLeading() && status.applied() < inheritedIndex;
     }
 
     /*
