@@ -2,13 +2,15 @@
 package io.jangada.simulation;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Makes the leader's links flap, for one seed in three. They break and come back within half a
- * tick, and a minority may get a false report that the leader is gone. Neither is a reason for an
- * election (ADR 17). With {@link Fault#PARTITION}, a majority may get that report too, while the
- * leader goes on serving reads.
+ * tick, and a minority of each group may get a false report that the leader is gone. Neither is a
+ * reason for an election (ADR 17). With {@link Fault#PARTITION}, a majority may get that report
+ * too, while the leader goes on serving reads.
  */
 final class Flaps {
     private static final Duration QUICK = Duration.ofNanos(100_000);
@@ -57,18 +59,33 @@ final class Flaps {
         }
         world.trace().tell("the links of member " + leader.id() + " flap");
         world.marks().see(Marks.Point.LINKS_FLAP);
-        int deceived = chance.between(0, leader.node().status().confState().voters().size() / 2);
+        int deceivedMax = chance.between(0, leader.node().status().confState().voters().size() / 2);
+        Set<Long> deceived = new HashSet<>();
         for (long follower : followers) {
             Duration span = chance.span(QUICK, world.scenario().tick().dividedBy(2));
             world.wires().flap(follower, leader.id(), span);
             if (chance.once(2)) {
                 world.wires().flap(leader.id(), follower, span);
             }
-            if (chance.once(2) && deceived-- > 0) {
-                world.marks().see(Marks.Point.MINORITY_HEARS_A_FALSE_GONE);
-                world.wires().reportGone(follower, leader.id());
+            if (chance.once(2) && deceived.size() < deceivedMax) {
+                deceive(follower, leader.id(), deceived);
             }
         }
+    }
+
+    /**
+     * Tells {@code follower} that {@code leader} is gone, and adds it to {@code deceived}. The
+     * report reaches all groups of the host. So it is left out if a shard's majority would have it.
+     */
+    void deceive(long follower, long leader, Set<Long> deceived) {
+        deceived.add(follower);
+        if (world.shards().all().stream()
+                .anyMatch(shard -> shard.placement().isMajority(deceived))) {
+            deceived.remove(follower);
+            return;
+        }
+        world.marks().see(Marks.Point.MINORITY_HEARS_A_FALSE_GONE);
+        world.wires().reportGone(follower, leader);
     }
 
     /**

@@ -15,6 +15,8 @@ import java.util.Set;
 final class Handshakes {
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
     private static final int ANSWER_LOST_ONCE_IN = 5;
+    /** An ID that no member has. */
+    private static final long NO_FOUNDER = 0;
 
     private final World world;
     private final List<OldMember> oldMembers;
@@ -44,13 +46,24 @@ final class Handshakes {
     }
 
     /*
-     * Decides whether the two members attempt a handshake now. Two members with undecided origins
-     * never do, because a real server that joins learns the origin from a member before it starts.
+     * Decides whether the two members attempt a handshake now. A real server with an empty
+     * directory asks all members for the origin before it starts. So a member with an undecided
+     * origin waits for a peer that knows a majority of the founders.
      */
     private boolean isDue(Seat dialer, Seat acceptor) {
         return world.wires().awaitsHandshake(dialer.id(), acceptor.id())
-                && !(dialer.origin().isUndecided() && acceptor.origin().isUndecided())
+                && mayLearnFrom(dialer, acceptor) && mayLearnFrom(acceptor, dialer)
                 && chance.once(2);
+    }
+
+    private static boolean mayLearnFrom(Seat seat, Seat peer) {
+        return !seat.origin().isUndecided() || knowsAMajority(peer);
+    }
+
+    /* Only then would a member connect that adds no number itself. */
+    private static boolean knowsAMajority(Seat seat) {
+        return !seat.origin().isUndecided() && Origin.UNDECIDED.meet(NO_FOUNDER, seat.id(),
+                seat.origin(), 1) instanceof Origin.Agreed;
     }
 
     private void dial(Seat dialer, Seat acceptor) {

@@ -181,7 +181,9 @@ final class LeaderFaults {
             seat.process().map(SimulatedMember::loops).ifPresent(
                     loops -> loops.find("raft-node").ifPresent(loops::pause));
             world.later(chance.span(World.SHORT, timeout), () -> {
-                seat.process().ifPresent(process -> process.loops().wake());
+                if (!over) {
+                    seat.process().ifPresent(process -> process.loops().wake());
+                }
                 world.later(chance.span(World.SHORT, timeout), () -> pauseNowAndThen(seat));
             });
         }

@@ -216,9 +216,18 @@ final class Nemesis {
             world.trace().tell("member " + seat.id() + " stands still");
             process.loops().pause();
         }
-        world.later(chance.span(World.SHORT, World.LONG), () -> {
+        repairAfter(chance.span(World.SHORT, World.LONG), () -> {
             world.trace().tell("member " + seat.id() + " goes on");
             process.loops().wake();
+        });
+    }
+
+    /* Leaves the repair out if the faults have ended meanwhile. It is done then, and would now cut an Outage short. */
+    private void repairAfter(Duration span, Runnable repair) {
+        world.later(span, () -> {
+            if (!over) {
+                repair.run();
+            }
         });
     }
 
@@ -233,7 +242,7 @@ final class Nemesis {
                     .forEach(other -> world.wires().part(seat.id(), other.id()));
         }
         loops.suspend();
-        world.later(chance.span(SUSPENDED_MIN, World.LONG), () -> {
+        repairAfter(chance.span(SUSPENDED_MIN, World.LONG), () -> {
             world.trace().tell("the machine of member " + seat.id() + " wakes up");
             loops.wake();
             if (loses) {

@@ -74,7 +74,7 @@ enum Outage {
             case OUTGOING_CUT, INCOMING_CUT, ISOLATION -> {
                 world.present().stream().filter(peer -> peer != seat)
                         .forEach(peer -> cut(world.wires(), seat.id(), peer.id()));
-                yield world.wires()::heal;
+                yield world.wires()::healForGood;
             }
             case GROUP_STOP -> {
                 shard.placement().hold(seat.id());

@@ -42,6 +42,11 @@ final class Placement {
         return List.copyOf(hosts);
     }
 
+    /** Whether {@code some} include more than half of the shard's hosts. */
+    boolean isMajority(Set<Long> some) {
+        return 2 * hosts.stream().filter(some::contains).count() > hosts.size();
+    }
+
     /** How a host without data starts the shard. */
     GroupStart start() {
         return start;

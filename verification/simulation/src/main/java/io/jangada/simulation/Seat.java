@@ -155,9 +155,14 @@ final class Seat {
         backend = backend.afterCrash();
     }
 
-    /** Keeps a copy of the disk. */
+    /**
+     * Keeps a copy of the disk, unless it was restored and the member has not drawn its number yet. Such a copy is the same as a second
+     * restore, which the peers must refuse (ADR 14).
+     */
     void copy() {
-        copy = new Copy(disk.copy(), backend.afterCrash(), origin, runs);
+        if (origin.entered(id, 1).equals(origin)) {
+            copy = new Copy(disk.copy(), backend.afterCrash(), origin, runs);
+        }
     }
 
     boolean hasCopy() {

@@ -47,6 +47,8 @@ final class Shard implements MemberView {
     /** For each member that lost data, the index that it must apply to recover. */
     private final Map<Long, Long> recovering = new TreeMap<>();
     private final Set<Long> lostTwice = new HashSet<>();
+    /** The {@link LateFounders} on which the group has stopped by itself. Their processes go on. */
+    private final Set<Long> turnedAway = new HashSet<>();
 
     Shard(World world, long group, Placement placement) {
         this.world = world;
@@ -73,7 +75,8 @@ final class Shard implements MemberView {
         long id = process.id();
         Running member = running.get(id);
         if (member != null) {
-            if (!placement.shouldRun(id) && !member.node().status().stopped()) {
+            if (!placement.shouldRun(id)
+                    && (turnedAway.remove(id) || !member.node().status().stopped())) {
                 stop(member);
             }
             return;
@@ -127,6 +130,7 @@ final class Shard implements MemberView {
     void ended(long host) {
         look();
         running.remove(host);
+        turnedAway.remove(host);
     }
 
     /** Records that the disk of {@code host} lost data. */
@@ -241,7 +245,7 @@ final class Shard implements MemberView {
         return "shard " + group;
     }
 
-    /** Traces the elections, and treats a failure of the group as one of its process. */
+    /** Traces the elections, and treats an unexplained failure of the group as one of its process. */
     private final class Observer implements RaftObserver {
         private final SimulatedMember process;
 
@@ -275,7 +279,12 @@ final class Shard implements MemberView {
             if (failure.isPresent()) {
                 world.trace().tell(
                         Shard.this + ": member " + process.id() + " stopped: " + failure.get());
-                world.stopped(process, failure);
+                if (LateFounders.wasRemoved(process.id(), failure.get(),
+                        running.values().stream().map(other -> other.node().status()))) {
+                    turnedAway.add(process.id());
+                } else {
+                    world.stopped(process, failure);
+                }
             }
         }
     }

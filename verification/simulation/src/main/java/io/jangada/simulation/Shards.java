@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The groups that run beside the server's group in a seed with many groups. They share its hosts, so every fault of a machine, a disk or a
- * link hits them too. In other seeds, and in restored or forced clusters, there are none.
+ * link hits them too. Other seeds and forced clusters have none. A restored cluster draws a seed of its own, which decides again.
  */
 final class Shards {
     /** Tests and planted bugs use the seeds below this one for the server's group alone. */
@@ -35,6 +35,10 @@ final class Shards {
 
     static boolean exist(long seed) {
         return seed >= FIRST_SEED && seed % SEED_STEP == 0;
+    }
+
+    static boolean isShard(long group) {
+        return group >= FIRST_GROUP;
     }
 
     /** Spreads the seed's shards over {@code founders}. Most have three voters; some have one on each host. */

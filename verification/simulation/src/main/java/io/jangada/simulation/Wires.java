@@ -177,8 +177,17 @@ final class Wires implements Courier {
         connect(link);
     }
 
-    /** Repairs all links. */
+    /**
+     * Repairs all links at the end of a fault. After {@link #healForGood} it does nothing: that fault is repaired already, and a link may
+     * now be cut for an {@link Outage}.
+     */
     void heal() {
+        if (!healed) {
+            mend();
+        }
+    }
+
+    private void mend() {
         Set<Link> mended = Set.copyOf(cut);
         cut.clear();
         hub.healLinks();
@@ -188,7 +197,7 @@ final class Wires implements Courier {
     /** Repairs all links for good: every message arrives once and soon. */
     void healForGood() {
         healed = true;
-        heal();
+        mend();
     }
 
     /** Breaks the connection from {@code from} to {@code to}, and opens it again after {@code span}. */

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -18,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +25,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The simulated environment of a cluster: machines, links and time, and the faults that can hit
@@ -73,6 +70,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     private Consumer<SimulatedMember> joint = member -> {};
     private Duration forces = Duration.ZERO;
     private long slow;
+    /** Whether a process is starting. No time may pass then, because other tasks would take its machine for one without a process. */
+    private boolean isStarting;
 
     /** Creates the world of a run's first cluster, without machines. */
     World(Scenario scenario, VirtualEventLoops loops, Trace trace) {
@@ -349,7 +348,7 @@ final class World implements SimulatedMember.Ends, MemberView {
             invariants.keep(() -> seat.quietGroup().check(seat.disk().copy()));
             shards.on(seat.id()).forEach(shard -> shard.checkDisk(seat));
             invariants.began(seat.id(), seat.rate());
-            seat.process(SimulatedMember.start(parts, seat, identities.split()));
+            seat.process(newProcess(seat));
             trace.tell("member " + seat.id() + " starts");
             if (isSetAside(seat)) {
                 marks().see(Marks.Point.LOG_SET_ASIDE);
@@ -378,21 +377,13 @@ final class World implements SimulatedMember.Ends, MemberView {
         }
     }
 
-    /**
-     * Whether {@code member} is missing from the newest configuration that another process has applied. If such a member
-     * starts with an empty disk, it tries to begin the group again, and its peers refuse.
-     */
-    private boolean wasRemoved(SimulatedMember member) {
-        return running().stream()
-                .map(seat -> seat.process().orElseThrow())
-                .filter(other -> !other.equals(member))
-                .map(other -> other.node().status())
-                .max(Comparator.comparingLong(RaftStatus::applied))
-                .filter(newest -> Stream
-                        .of(newest.confState().voters(), newest.confState().votersOutgoing(),
-                                newest.confState().learners())
-                        .noneMatch(ids -> ids.contains(member.id())))
-                .isPresent();
+    private SimulatedMember newProcess(Seat seat) throws IOException {
+        isStarting = true;
+        try {
+            return SimulatedMember.start(parts, seat, identities.split());
+        } finally {
+            isStarting = false;
+        }
     }
 
     /**
@@ -466,7 +457,7 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     private void force(Seat seat) {
-        if (shards.isReconciling()) {
+        if (isStarting || shards.isReconciling()) {
             return;
         }
         if (slow == seat.id() && !forces.isZero() && loops.current().startsWith("wal-")) {
@@ -557,8 +548,8 @@ final class World implements SimulatedMember.Ends, MemberView {
                 marks().see(isCrash(why)
                         ? Marks.Point.CRASH_IN_A_WRITE
                         : Marks.Point.DISK_ENDS_A_MEMBER);
-            } else if (seat != null && why instanceof AlreadyBegunException
-                    && wasRemoved(member)) {
+            } else if (seat != null && LateFounders.wasRemoved(member.id(), why,
+                    processes().stream().map(other -> other.node().status()))) {
                 trace.tell("member " + seat.id() + " begins too late: it was removed");
                 seat.retire();
             } else {

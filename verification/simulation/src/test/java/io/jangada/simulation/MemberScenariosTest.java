@@ -2,8 +2,13 @@
 package io.jangada.simulation;
 
 import static io.jangada.simulation.ScriptedCluster.has;
+import static io.jangada.simulation.ScriptedWorld.await;
+import static io.jangada.simulation.ScriptedWorld.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
@@ -13,10 +18,13 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +75,73 @@ class MemberScenariosTest {
         cluster.runSeconds(1);
 
         assertThat(refusals.size()).as("refusals during ten heartbeats").isBetween(1, 2 * 10);
+    }
+
+    /**
+     * The leader of five is killed. The link between members 2 and 3 is slow, so both get the pre-votes of 4 and 5 before one can give way.
+     * Then 4 votes for 2, and 5 votes for 3. One of them must try again without waiting for an election timeout.
+     */
+    @Test
+    void successorsThatSplitTheVotesCampaignAgain() throws IOException {
+        cluster.bootstrap(5);
+        cluster.elect(1);
+        long term = cluster.status(1).term();
+        cluster.letCampaign(2L, 3L);
+        cluster.delay(parcel -> Set.of(2L, 3L).containsAll(List.of(parcel.from(), parcel.to())));
+        cluster.delay(parcel -> has(parcel, Message.VoteRequest.class)
+                && parcel.to() != parcel.from() + 2);
+
+        cluster.kill(1);
+        cluster.runMillis(50);
+        assertThat(List.of(cluster.status(2), cluster.status(3))).as("the votes are split")
+                .allMatch(status -> status.term() == term + 1 && status.leader() == 0);
+        cluster.runMillis(450);
+
+        assertThat(cluster.status(4).leader()).as("the leader after half an election timeout")
+                .isIn(2L, 3L);
+    }
+
+    /**
+     * A new leader needs ten seconds to apply the entries of its predecessor, and renews no lease in that time. So it must not count that
+     * time. Otherwise it ends the leases of clients that keep asking for a renewal.
+     */
+    @Test
+    void leaseOutlastsTheBacklogOfANewLeader() {
+        run(3, world -> {
+            world.begin();
+            await(world, "a member leads", () -> world.leader().isPresent());
+            SimulatedMember old = world.leader().orElseThrow();
+            grant(old, 1);
+            await(world, "all have the lease",
+                    () -> world.processes().stream().allMatch(member -> leaseCount(member) == 1));
+            world.processes().stream().filter(member -> member.id() != old.id())
+                    .map(SimulatedMember::loops)
+                    .forEach(loops -> loops.pause(loops.find("apply").orElseThrow()));
+            grant(old, 2);
+            await(world, "the leader has both leases", () -> leaseCount(old) == 2);
+
+            world.crash(world.seat(old.id()), Tear.LOSE_ALL);
+            await(world, "another member leads", () -> world.leader().isPresent());
+            world.runUntil(() -> false, Duration.ofSeconds(10));
+            world.processes().forEach(member -> member.loops().wake());
+            world.runUntil(() -> false, Duration.ofSeconds(1));
+
+            SimulatedMember next = world.leader().orElseThrow();
+            assertThat(leaseCount(next)).as("leases after the backlog").isEqualTo(2);
+            await(world, "both leases expire", () -> leaseCount(next) == 0);
+        });
+    }
+
+    private static void grant(SimulatedMember leader, long lease) {
+        var unused = leader.node().propose(Bytes.wrap(InternalRaftRequest.newBuilder()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(3)).build()
+                .toByteArray()));
+    }
+
+    private static int leaseCount(SimulatedMember member) {
+        try (ReadView view = member.store().view()) {
+            return view.leases().size();
+        }
     }
 
     /**

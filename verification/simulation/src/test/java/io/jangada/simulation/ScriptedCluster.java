@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ import java.util.function.Predicate;
  */
 final class ScriptedCluster {
     private static final Duration LATENCY = Duration.ofMillis(1);
+    private static final Duration LATENCY_DELAYED = Duration.ofMillis(10);
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
     private static final WalConfig WAL = new WalConfig(1 << 15, SimulatedMember.RECORD_BYTES_MAX,
             1 << 15);
@@ -57,7 +59,8 @@ final class ScriptedCluster {
     private final Map<Long, Running> running = new TreeMap<>();
     private Predicate<Parcel> dropped = parcel -> false;
     private Consumer<Message> listener = message -> {};
-    private long candidate;
+    private Predicate<Parcel> delayed = parcel -> false;
+    private Set<Long> candidates = Set.of();
 
     /** Starts a new group whose voters are 1 to {@code count}. */
     void bootstrap(int count) throws IOException {
@@ -92,14 +95,24 @@ final class ScriptedCluster {
 
     /** Crashes the member and starts it again with {@code disk}. No time passes. */
     void restartOn(long id, MemoryDisk disk) throws IOException {
+        kill(id);
+        start(id, disk);
+    }
+
+    /** Ends the member's process. The others hear that it is gone. */
+    void kill(long id) {
         running(id).loops().end();
         running(id).host().network().close();
-        start(id, disk);
+    }
+
+    /** Lets only these members campaign. */
+    void letCampaign(Long... ids) {
+        candidates = Set.of(ids);
     }
 
     /** Lets only this member campaign, and waits until it leads. Then the members have a second to exchange their news. */
     void elect(long id) {
-        candidate = id;
+        letCampaign(id);
         await("member " + id + " leads", () -> status(id).isLeader());
         runSeconds(1);
     }
@@ -121,6 +134,11 @@ final class ScriptedCluster {
     /** Drops all messages of {@code type}. */
     void drop(Class<? extends Message> type) {
         drop(parcel -> has(parcel, type));
+    }
+
+    /** Makes these parcels take ten milliseconds, so that others overtake them. */
+    void delay(Predicate<Parcel> parcels) {
+        delayed = delayed.or(parcels);
     }
 
     /** Drops everything in one direction. */
@@ -151,8 +169,10 @@ final class ScriptedCluster {
 
     private void carry(Parcel parcel, Runnable deliver, Runnable lose) {
         parcel.message().ifPresent(listener);
-        boolean isRival = has(parcel, Message.PreVoteRequest.class) && parcel.from() != candidate;
-        wires.schedule(isRival || dropped.test(parcel) ? lose : deliver, LATENCY.toNanos());
+        boolean isRival = has(parcel, Message.PreVoteRequest.class)
+                && !candidates.contains(parcel.from());
+        wires.schedule(isRival || dropped.test(parcel) ? lose : deliver,
+                (delayed.test(parcel) ? LATENCY_DELAYED : LATENCY).toNanos());
     }
 
     void pauseApplyLoop(long id) {

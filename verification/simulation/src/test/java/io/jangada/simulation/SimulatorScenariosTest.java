@@ -1,26 +1,35 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import static java.util.Objects.requireNonNull;
+import static io.jangada.simulation.ScriptedWorld.SEED;
+import static io.jangada.simulation.ScriptedWorld.await;
+import static io.jangada.simulation.ScriptedWorld.run;
+import static io.jangada.simulation.ScriptedWorld.runRestored;
+import static io.jangada.simulation.ScriptedWorld.runShards;
+import static io.jangada.simulation.ScriptedWorld.shardOfThree;
+import static io.jangada.simulation.ScriptedWorld.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,8 +37,6 @@ import org.junit.jupiter.api.Test;
  * As for {@link MemberScenariosTest}, a patch in {@code src/regressions} puts each bug back.
  */
 class SimulatorScenariosTest {
-    /** Decides the members' options and the delays of messages and restarts. No script relies on them. */
-    private static final long SEED = Long.getLong("jangada.seed", 1);
     private static final Path SEGMENT = SimulatedMember.LOG.resolve("0000000000000001.wal");
 
     /**
@@ -143,35 +150,141 @@ class SimulatorScenariosTest {
         assertThatThrownBy(commits::settle).hasMessageContaining("index=3");
     }
 
-    private interface Script {
-        void play(World world) throws IOException;
-    }
+    /**
+     * Two of four hosts are a minority of the server's group, but may be a majority of a shard. If both hear that the shard's leader is
+     * gone, they rightly elect another one. So a flap, which must cause no election, may deceive only one of them.
+     */
+    @Test
+    void flapDeceivesNoMajorityOfAShard() {
+        runShards(world -> {
+            world.begin();
+            await(world, "the shards settle", world.shards()::areSettled);
+            Shard shard = shardOfThree(world);
+            RaftStatus leads = shard.leader().orElseThrow().node().status();
 
-    /** Plays {@code script} in a world that has machines for so many voters. No process runs at first. */
-    private static void run(int voters, Script script) {
-        VirtualEventLoops loops = new VirtualEventLoops();
-        World world = new World(
-                Scenario.of(SEED, Set.of(), Duration.ZERO).with(Size.VOTERS, voters), loops,
-                new Trace(loops.clock()));
-        world.sitVoters();
-        Optional<Violation> broken = SharedThread.call(() -> {
-            try {
-                script.play(world);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return world.invariants().broken();
+            Flaps flaps = new Flaps(world);
+            Set<Long> deceived = new HashSet<>();
+            shard.placement().hosts().stream().filter(host -> host != leads.memberId())
+                    .forEach(host -> flaps.deceive(host, leads.memberId(), deceived));
+            world.runUntil(() -> false, world.scenario().electionTimeout());
+
+            assertThat(shard.leader().orElseThrow().node().status().term()).isEqualTo(leads.term());
+            assertThat(deceived).hasSize(1);
         });
-        assertThat(broken).isEmpty();
     }
 
-    private static Seat start(World world, long id) {
-        Seat seat = requireNonNull(world.seats().get(id));
-        world.start(seat);
-        return seat;
+    /**
+     * A founder of a shard starts late, and the shard moves away from it before it has stored an entry. Its peers then tell it that the
+     * group exists without it, and it rightly stops that group. The simulator must accept this, and destroy the group's data there.
+     */
+    @Test
+    void shardMovesAwayFromAFounderWithoutEntries() {
+        runShards(world -> {
+            Shard shard = shardOfThree(world);
+            Placement placement = shard.placement();
+            long late = placement.hosts().getFirst();
+            long free = world.shards().hosts().stream()
+                    .filter(host -> !placement.hosts().contains(host)).findFirst().orElseThrow();
+            placement.hosts().forEach(host -> world.wires().part(late, host));
+            world.begin();
+            new ShardOperator(world).begin();
+            await(world, "the shard has a leader", () -> shard.leader().isPresent());
+            placement.beginMove(free);
+            CompletableFuture<ChangeResult> move = shard.leader().orElseThrow().node().membership()
+                    .move(late, new Member(free, List.of()), Duration.ofSeconds(10));
+            await(world, "the move ends", move::isDone);
+            assertThat(move.join()).isInstanceOf(ChangeResult.Done.class);
+
+            world.wires().heal();
+            await(world, "the founder stops", () -> shard.status(late).orElseThrow().stopped());
+            placement.endMove(late);
+
+            await(world, "the shard settles", shard::isSettled);
+        });
     }
 
-    private static void await(World world, String what, BooleanSupplier condition) {
-        assertThat(world.loops().runUntil(condition, Duration.ofSeconds(30))).as(what).isTrue();
+    /**
+     * A restored directory is copied before its first start, and later put back. The member would draw a second number, and its peers would
+     * rightly take it for a second restore. So the simulator must not make that copy.
+     */
+    @Test
+    void copiesNoRestoredDirectoryBeforeItsFirstStart() {
+        runRestored(world -> {
+            Seat first = world.seat(1);
+            first.copy();
+            start(world, 1);
+            start(world, 2);
+            await(world, "the cluster has a leader", () -> world.leader().isPresent());
+
+            world.crashForLoss(first, Fault.ROLL_BACK);
+            first.rollBack();
+            start(world, 1);
+
+            await(world, "member 1 connects", () -> !world.wires().awaitsHandshake(1, 2));
+        });
+    }
+
+    /**
+     * Member 1 of a restored cluster loses its disk, and founder 3 starts late. If these two met first, member 1 would draw a second number,
+     * and vote again. A server asks all members before it starts. So the simulator must let member 1 learn from member 2.
+     */
+    @Test
+    void wipedFounderLearnsTheOriginFromAPeerThatKnowsAMajority() {
+        runRestored(world -> {
+            Seat first = start(world, 1);
+            start(world, 2);
+            await(world, "the cluster has a leader", () -> world.leader().isPresent());
+            world.crashForLoss(first, Fault.WIPE);
+            first.wipe();
+
+            world.wires().part(2, 1);
+            world.wires().part(2, 3);
+            start(world, 1);
+            start(world, 3);
+            world.runUntil(() -> false, Duration.ofSeconds(3));
+            world.wires().heal();
+
+            await(world, "member 1 connects", () -> !world.wires().awaitsHandshake(1, 2));
+        });
+    }
+
+    /**
+     * A partition is due to end after the end of all faults. By then, a check has cut the links of a sleeping leader, and waits for it to
+     * step down. The late repair must leave these links cut.
+     */
+    @Test
+    void lateRepairDoesNotEndAnOutage() {
+        runShards(world -> {
+            world.begin();
+            await(world, "the shards settle", world.shards()::areSettled);
+            world.later(World.SHORT, world.wires()::heal);
+            world.wires().healForGood();
+
+            Shard shard = shardOfThree(world);
+            Shard.Running leader = shard.leader().orElseThrow();
+            Runnable repair = Outage.ISOLATION.begin(world, shard, leader);
+
+            await(world, "the leader steps down", () -> !leader.node().status().isLeader());
+            repair.run();
+            await(world, "the shards settle again", world.shards()::areSettled);
+        });
+    }
+
+    /**
+     * A member starts on an empty, slow disk, and an earlier fault has scheduled another start. No time may pass in the first start.
+     * Otherwise the second one finds no process, and starts the member twice.
+     */
+    @Test
+    void startsAMemberOnASlowDiskOnce() {
+        run(3, world -> {
+            Seat seat = world.seat(1);
+            world.forcesTake(1, Duration.ofSeconds(1));
+            world.later(World.SHORT, () -> world.start(seat));
+
+            SimulatedMember first = start(world, 1).process().orElseThrow();
+            world.runUntil(() -> false, World.SHORT.multipliedBy(2));
+
+            assertThat(seat.process()).containsSame(first);
+        });
     }
 }

@@ -1,0 +1,99 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.server.backup.RevisionBump;
+import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.server.internal.directory.Origin;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/** Plays scripts in a {@link World} without clients or random faults. Unlike those of a {@link ScriptedCluster}, its members are servers. */
+final class ScriptedWorld {
+    /** Decides the members' options and the delays of messages and restarts. No script relies on them. */
+    static final long SEED = Long.getLong("jangada.seed", 1);
+
+    private ScriptedWorld() {}
+
+    interface Script {
+        void play(World world) throws IOException;
+    }
+
+    /** Plays {@code script} in a world that has machines for so many voters. No process runs at first. */
+    static void run(int voters, Script script) {
+        World world = world(scenario(SEED, voters));
+        world.sitVoters();
+        play(world, script);
+    }
+
+    /** As {@link #run}, with four hosts that have shards, and that replace a leader at once if it is gone. The checks allow for partitions. */
+    static void runShards(Script script) {
+        World world = world(
+                LongStream.iterate(Shards.FIRST_SEED + SEED, seed -> seed + 1).filter(Shards::exist)
+                        .mapToObj(seed -> scenario(seed, 4))
+                        .filter(one -> one.options().preVote() && !one.options().leaseReads())
+                        .findFirst().orElseThrow().withFaults(Set.of(Fault.PARTITION)));
+        world.sitVoters();
+        play(world, script);
+    }
+
+    /** As {@link #run}, with three members that have the origin of a restore, and compare it in handshakes. */
+    static void runRestored(Script script) {
+        Scenario scenario = scenario(SEED, 3);
+        World old = world(scenario);
+        old.sitVoters();
+        play(old, World::begin);
+        World world = old.next(scenario);
+        world.sitVoters();
+        Origin origin = Origin.restored(new SnapshotStatus(1, 1, 0, 0), RevisionBump.NONE,
+                world.seats().keySet());
+        world.present().forEach(seat -> seat.origin(origin));
+        new Handshakes(world, List.of(new OldMember(1, Origin.PLAIN))).begin();
+        play(world, script);
+    }
+
+    private static Scenario scenario(long seed, int voters) {
+        return Scenario.of(seed, Set.of(), Duration.ZERO).with(Size.VOTERS, voters);
+    }
+
+    private static World world(Scenario scenario) {
+        VirtualEventLoops loops = new VirtualEventLoops();
+        return new World(scenario, loops, new Trace(loops.clock()));
+    }
+
+    private static void play(World world, Script script) {
+        Optional<Violation> broken = SharedThread.call(() -> {
+            try {
+                script.play(world);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return world.invariants().broken();
+        });
+        assertThat(broken).isEmpty();
+    }
+
+    static Seat start(World world, long id) {
+        Seat seat = requireNonNull(world.seats().get(id));
+        world.start(seat);
+        return seat;
+    }
+
+    static Shard shardOfThree(World world) {
+        return world.shards().all().stream().filter(shard -> shard.placement().hosts().size() == 3)
+                .findFirst().orElseThrow();
+    }
+
+    static void await(World world, String what, BooleanSupplier condition) {
+        assertThat(world.runUntil(condition, Duration.ofSeconds(30))).as(what).isTrue();
+    }
+}
