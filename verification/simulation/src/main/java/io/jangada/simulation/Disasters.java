@@ -36,7 +36,7 @@ final class Disasters {
     private static final int BUMP_MAX = 1_000_000;
     private static final Duration REPLAY_MAX = Duration.ofSeconds(10);
 
-    private enum Way {
+    enum Way {
         /** {@code snapshot restore} of an earlier backup. */
         BACKUP,
         /** {@code snapshot save --data-dir} on the survivor, and then {@code snapshot restore}. */
@@ -88,12 +88,7 @@ final class Disasters {
         if (intact.isEmpty()) {
             return Optional.empty();
         }
-        Seat seat = chance.oneOf(intact);
-        MemoryDisk disk = seat.disk().afterCrash();
-        return SimulatedMember.durable(scenario, seat.id(), disk.copy())
-                .filter(log -> log.last().index() > 0)
-                .map(log -> new Survivor(seat.id(), seat.members(), disk,
-                        seat.backend().afterCrash(), seat.origin(), log));
+        return Survivor.of(chance.oneOf(intact), scenario);
     }
 
     /**

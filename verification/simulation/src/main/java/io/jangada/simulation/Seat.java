@@ -23,6 +23,7 @@ final class Seat {
     private final DiskTrouble trouble;
     private final QuietGroup quietGroup;
     private final Origin emptyOrigin;
+    private List<Member> founders;
     private Origin origin;
     private MemoryDisk disk = new MemoryDisk();
     private MemoryBackend backend = new MemoryBackend();
@@ -58,6 +59,7 @@ final class Seat {
         this.rate = rate;
         this.how = how;
         this.members = List.copyOf(members);
+        founders = this.members;
         this.trouble = trouble;
     }
 
@@ -75,6 +77,15 @@ final class Seat {
 
     List<Member> members() {
         return members;
+    }
+
+    /** The members with which the state begins. A server stores them at its first start, and keeps them when it is forced. */
+    List<Member> founders() {
+        return founders;
+    }
+
+    void founders(List<Member> stored) {
+        founders = List.copyOf(stored);
     }
 
     MemoryDisk disk() {

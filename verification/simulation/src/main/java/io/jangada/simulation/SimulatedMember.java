@@ -124,7 +124,7 @@ final class SimulatedMember {
             watches = WatchHub.attach(store, watchLoop, WatchLimits.DEFAULT);
             leases = new LeaseKeeper(serverLoop, loops.clock(),
                     checkpointInterval(parts.scenario().seed(), id));
-            Applier applier = new Applier(store, listed(seat.members()), new Effects(),
+            Applier applier = new Applier(store, listed(seat.founders()), new Effects(),
                     new AuthStore(), seat.version());
             RaftNode<ApplyResult> node = host.start(
                     group(scenario, GROUP, seat.how(), seat.members()).build(),

@@ -12,6 +12,7 @@ import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The directory of a member at the moment when all others are lost. Every method works on a copy.
@@ -25,6 +26,15 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
     private static final int CRASHES_MAX = 2;
     /** Roughly the number of disk operations that forcing a new cluster takes. */
     private static final int OPERATIONS_MAX = 30;
+
+    /** What a crash would leave of {@code seat} now; empty if that has no log. */
+    static Optional<Survivor> of(Seat seat, Scenario scenario) {
+        MemoryDisk disk = seat.disk().afterCrash();
+        return SimulatedMember.durable(scenario, seat.id(), disk.copy())
+                .filter(log -> log.last().index() > 0)
+                .map(log -> new Survivor(seat.id(), seat.founders(), disk,
+                        seat.backend().afterCrash(), seat.origin(), log));
+    }
 
     /**
      * The state that the member last made durable. A backup from that time has the same contents.
@@ -75,6 +85,7 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
             state = state.afterCrash();
         }
         force(forced, state, wal);
+        seat.founders(founders);
         seat.insert(forced, state, origin.forced(chance.below(Long.MAX_VALUE)));
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import static io.jangada.simulation.ScriptedCluster.has;
+import static io.jangada.simulation.ScriptedWorld.apply;
 import static io.jangada.simulation.ScriptedWorld.await;
 import static io.jangada.simulation.ScriptedWorld.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.server.apply.ApplyResult;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -111,14 +113,13 @@ class MemberScenariosTest {
             world.begin();
             await(world, "a member leads", () -> world.leader().isPresent());
             SimulatedMember old = world.leader().orElseThrow();
-            grant(old, 1);
+            grant(world, 1);
             await(world, "all have the lease",
                     () -> world.processes().stream().allMatch(member -> leaseCount(member) == 1));
             world.processes().stream().filter(member -> member.id() != old.id())
                     .map(SimulatedMember::loops)
                     .forEach(loops -> loops.pause(loops.find("apply").orElseThrow()));
-            grant(old, 2);
-            await(world, "the leader has both leases", () -> leaseCount(old) == 2);
+            grant(world, 2);
 
             world.crash(world.seat(old.id()), Tear.LOSE_ALL);
             await(world, "another member leads", () -> world.leader().isPresent());
@@ -132,10 +133,10 @@ class MemberScenariosTest {
         });
     }
 
-    private static void grant(SimulatedMember leader, long lease) {
-        var unused = leader.node().propose(Bytes.wrap(InternalRaftRequest.newBuilder()
-                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(3)).build()
-                .toByteArray()));
+    private static void grant(World world, long lease) {
+        assertThat(apply(world, InternalRaftRequest.newBuilder()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(3))))
+                .isInstanceOf(ApplyResult.Done.class);
     }
 
     private static int leaseCount(SimulatedMember member) {

@@ -4,7 +4,11 @@ package io.jangada.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.internal.directory.Origin;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
@@ -91,6 +96,17 @@ final class ScriptedWorld {
     static Shard shardOfThree(World world) {
         return world.shards().all().stream().filter(shard -> shard.placement().hosts().size() == 3)
                 .findFirst().orElseThrow();
+    }
+
+    /** Proposes {@code request} at the leader, and returns its result there. */
+    static ApplyResult apply(World world, InternalRaftRequest.Builder request) {
+        CompletableFuture<ProposalResult<ApplyResult>> call = world.leader().orElseThrow().node()
+                .propose(Bytes.wrap(request.build().toByteArray()));
+        await(world, "the proposal ends", call::isDone);
+        if (call.join() instanceof ProposalResult.Applied<ApplyResult> applied) {
+            return applied.result();
+        }
+        throw new AssertionError(call.join());
     }
 
     static void await(World world, String what, BooleanSupplier condition) {

@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import static io.jangada.simulation.ScriptedWorld.SEED;
+import static io.jangada.simulation.ScriptedWorld.apply;
 import static io.jangada.simulation.ScriptedWorld.await;
 import static io.jangada.simulation.ScriptedWorld.run;
 import static io.jangada.simulation.ScriptedWorld.runRestored;
@@ -12,12 +13,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.VersionRaise;
+import io.jangada.api.membership.Attributes;
+import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.backup.RevisionBump;
+import io.jangada.server.error.EtcdError;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.DiskFile;
@@ -285,6 +296,38 @@ class SimulatorScenariosTest {
             world.runUntil(() -> false, World.SHORT.multipliedBy(2));
 
             assertThat(seat.process()).containsSame(first);
+        });
+    }
+
+    /**
+     * Member 2 has little memory, so the cluster rejects a put that returns a large value. Then member 1 is forced before its state is
+     * durable, and applies the whole log again. Like a server, it must begin that state with the old founders. Otherwise it ignores the
+     * limit, and accepts the put.
+     */
+    @Test
+    void forcedMemberAppliesItsLogWithTheOldFounders() {
+        run(3, world -> {
+            start(world, 1);
+            start(world, 3); // Member 2 would replace the script's limit by its own.
+            await(world, "a member leads", () -> world.leader().isPresent());
+            apply(world, InternalRaftRequest.newBuilder()
+                    .setVersionRaise(VersionRaise.newBuilder().setVersion(Applier.VERSION)));
+            apply(world, InternalRaftRequest.newBuilder().setClusterMemberAttrSet(
+                    ClusterMemberAttrSetRequest.newBuilder().setMemberID(2)
+                            .setMemberAttributes(Attributes.newBuilder().setEntryBytesMax(4_000))));
+            PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"));
+            apply(world, InternalRaftRequest.newBuilder()
+                    .setPut(put.setValue(ByteString.copyFrom(new byte[6_000]))));
+            assertThat(apply(world,
+                    InternalRaftRequest.newBuilder().setPut(put.clearValue().setPrevKv(true))))
+                    .isEqualTo(new ApplyResult.Rejected(EtcdError.REQUEST_TOO_LARGE));
+            world.runUntil(() -> false, Duration.ofSeconds(1));
+            Survivor survivor = Survivor.of(world.seat(1), world.scenario()).orElseThrow();
+
+            World forced = new Disasters(world.scenario()).successor(world,
+                    new Disasters.Plan(survivor, Disasters.Way.FORCE, RevisionBump.NONE)).world();
+
+            assertThat(Contents.of(forced.leader().orElseThrow().store()).revision()).isEqualTo(2);
         });
     }
 }
