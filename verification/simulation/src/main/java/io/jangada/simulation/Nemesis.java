@@ -139,7 +139,7 @@ final class Nemesis {
         }
     }
 
-    private interface Blow {
+    interface Blow {
         void strike(Seat seat);
     }
 
@@ -324,7 +324,8 @@ final class Nemesis {
         lose(fault, blow, seat -> true);
     }
 
-    private void lose(Fault fault, Blow blow, Predicate<Seat> whom) {
+    /** As {@link #lose(Fault, Blow)}, for a member that {@code whom} accepts. */
+    void lose(Fault fault, Blow blow, Predicate<Seat> whom) {
         List<Seat> members = world.present();
         boolean may = !changes.isOpen() && members.stream().noneMatch(Seat::isRecovering)
                 && world.shards().mayLoseADisk()
@@ -337,6 +338,10 @@ final class Nemesis {
             Seat seat = chance.oneOf(candidates);
             if (seat.members().size() == 1) {
                 // Its configuration names no peer, so on an empty disk it would begin a cluster alone.
+                return;
+            }
+            if (!Witnesses.allKnow(world, confState(world.leader().orElseThrow()).voters(),
+                    seat.id())) {
                 return;
             }
             world.marks().see(fault, target(seat));

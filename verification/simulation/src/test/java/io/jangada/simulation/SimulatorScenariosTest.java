@@ -330,4 +330,26 @@ class SimulatorScenariosTest {
             assertThat(Contents.of(forced.leader().orElseThrow().store()).revision()).isEqualTo(2);
         });
     }
+
+    /**
+     * Members 1 and 2 elect a leader before member 3 starts. If member 2 lost its disk now, it could vote again with member 3, which has
+     * never heard of it. No member could notice that. So the simulator must not destroy the disk before member 3 knows member 2.
+     */
+    @Test
+    void destroysADiskOnlyIfAllVotersKnowItsMember() {
+        run(3, world -> {
+            start(world, 1);
+            Seat second = start(world, 2);
+            await(world, "a member leads", () -> world.leader().isPresent());
+            Nemesis nemesis = new Nemesis(world);
+
+            nemesis.lose(Fault.WIPE, Seat::wipe, second::equals);
+            assertThat(second.isRecovering()).as("a loss before member 3 has started").isFalse();
+
+            start(world, 3);
+            world.runUntil(() -> false, Duration.ofSeconds(3));
+            nemesis.lose(Fault.WIPE, Seat::wipe, second::equals);
+            assertThat(second.isRecovering()).as("a loss afterwards").isTrue();
+        });
+    }
 }

@@ -98,6 +98,15 @@ public final class MemberRecord {
         return out.toBytes();
     }
 
+    /**
+     * Whether the stored record {@code content} has a run of {@code peer}.
+     *
+     * @throws MalformedFieldException if {@code content} is no record
+     */
+    public static boolean hasRunOf(long peer, Bytes content) {
+        return new MemberRecord(content).peers.containsKey(peer);
+    }
+
     /** The current run. */
     public Run run() {
         return new Run(runNumber, nonces.getLast());

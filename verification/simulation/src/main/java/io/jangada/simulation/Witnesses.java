@@ -1,0 +1,33 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation;
+
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.wal.SlotFile;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Finds out whether a member's peers would notice that it has lost its disk. A voter that has never heard of the member would not, and the
+ * two could form a majority that knows none of the member's promises (ADR 5).
+ */
+final class Witnesses {
+    private Witnesses() {}
+
+    /** Whether each of the other {@code voters} has a run of {@code member} on its disk. */
+    static boolean allKnow(World world, List<Long> voters, long member) {
+        return world.present().stream()
+                .filter(seat -> seat.id() != member && voters.contains(seat.id()))
+                .allMatch(seat -> knows(seat, member));
+    }
+
+    private static boolean knows(Seat witness, long member) {
+        try (SlotFile file = SlotFile.open(witness.disk().afterCrash(),
+                SimulatedMember.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
+                MemberRecord.SLOT_BYTES)) {
+            return file.content().filter(stored -> MemberRecord.hasRunOf(member, stored))
+                    .isPresent();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}
