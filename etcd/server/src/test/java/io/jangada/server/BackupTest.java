@@ -55,7 +55,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -129,10 +128,12 @@ class BackupTest {
     }
 
     private Path save(OneMember of, String name) throws IOException {
+        return write(maintenance(of).snapshot(SnapshotRequest.getDefaultInstance()), name);
+    }
+
+    private Path write(Iterator<SnapshotResponse> parts, String name) throws IOException {
         Path file = folder.resolve(name);
         try (OutputStream out = Files.newOutputStream(file)) {
-            Iterator<SnapshotResponse> parts = maintenance(of)
-                    .snapshot(SnapshotRequest.getDefaultInstance());
             while (parts.hasNext()) {
                 parts.next().getBlob().writeTo(out);
             }
@@ -176,17 +177,36 @@ class BackupTest {
         }
     }
 
+    /** The third backup has the writes that followed its request. So it began only when the first one had ended. */
     @Test
     void backupsBeyondTheLimitWait() throws Exception {
-        HeldCall first = HeldCall.begin(member);
-        HeldCall second = HeldCall.begin(member);
-        FutureTask<Object> third = new FutureTask<>(() -> save("third"));
-        Thread.ofVirtual().start(third);
-        assertThat(third.isDone()).isFalse();
-        first.cancel();
-        assertThat(third.get()).isNotNull();
-        second.cancel();
-        saveOnceThereIsRoom();
+        try (OneMember serving = OneMember.start(folder.resolve("busy"))) {
+            writeMoreThanAWindow(serving);
+            HeldCall first = HeldCall.begin(serving);
+            HeldCall second = HeldCall.begin(serving);
+            Iterator<SnapshotResponse> third = maintenance(serving)
+                    .snapshot(SnapshotRequest.getDefaultInstance());
+            long revision = writeMoreThanAWindow(serving);
+
+            first.cancel();
+
+            try (SnapshotFile file = SnapshotFile.open(write(third, "third"))) {
+                assertThat(file.status().revision()).isEqualTo(revision);
+            }
+            second.cancel();
+            assertThat(isSaved(serving)).isTrue();
+        }
+    }
+
+    /** Writes more than a client's window can grow to, so that an unread backup stays open. Returns the last revision. */
+    private static long writeMoreThanAWindow(OneMember to) {
+        PutRequest put = PutRequest.newBuilder().setKey(key(0))
+                .setValue(ByteString.copyFrom(new byte[1_000_000])).build();
+        long revision = 0;
+        for (int i = 0; i < 12; i++) {
+            revision = KVGrpc.newBlockingStub(to.channel()).put(put).getHeader().getRevision();
+        }
+        return revision;
     }
 
     @Test
@@ -206,11 +226,7 @@ class BackupTest {
                 Map.of());
         try (OneMember serving = OneMember.start(
                 OneMember.config(folder.resolve("stalled")).limits(limits).build())) {
-            PutRequest put = PutRequest.newBuilder().setKey(key(0))
-                    .setValue(ByteString.copyFrom(new byte[1_000_000])).build();
-            for (int i = 0; i < 12; i++) { // More than a client's window can grow to.
-                KVGrpc.newBlockingStub(serving.channel()).put(put);
-            }
+            writeMoreThanAWindow(serving);
             List<HeldCall> held = List.of(HeldCall.begin(serving), HeldCall.begin(serving));
             boolean saved = false;
             while (!saved) { // JUnit's time limit ends this.
