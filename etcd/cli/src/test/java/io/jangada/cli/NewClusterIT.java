@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restores and forces clusters beside the real programs of earlier releases, which know no origins. All clusters have one token. */
 @Tag("thorough")
+@Tag("older-upgrades")
 class NewClusterIT {
     private static final int SECONDS = 120;
     private static final String WHY = "belong to different clusters";
@@ -23,8 +24,13 @@ class NewClusterIT {
     @SuppressWarnings("NullAway.Init") // Set by JUnit.
     private Path folder;
 
+    /** The first two releases. All later ones know origins. */
+    static List<Release> withoutOrigins() throws Exception {
+        return Release.earlier().subList(0, 2);
+    }
+
     @ParameterizedTest
-    @MethodSource("io.jangada.cli.Release#earlier")
+    @MethodSource("withoutOrigins")
     void earlierReleaseKeepsItsOwnRestoreAndIsRefusedByNewClusters(Release earlier)
             throws Exception {
         Path file = snapshot(earlier);
@@ -37,7 +43,7 @@ class NewClusterIT {
 
     /* The member crashes before it has stored any state. So only the format of its log tells by which version to apply it. */
     @ParameterizedTest
-    @MethodSource("io.jangada.cli.Release#earlier")
+    @MethodSource("withoutOrigins")
     void forcedMemberReplaysItsLogAsTheEarlierReleaseAppliedIt(Release earlier) throws Exception {
         MixedCluster.run(folder, earlier, List.of(MixedCluster.Heap.DEFAULT),
                 List.of(LargeRequests.ADMIT_COMPARES), cluster -> {
@@ -59,7 +65,8 @@ class NewClusterIT {
             member.launcher(earlier.launcher());
             member.start();
             put(member, "a", "saved");
-            succeeds(Program.here("snapshot", "save", "--endpoints", member.clientEndpoint(),
+            succeeds(Program.here("snapshot", "save", "--command-timeout=60s", "--dial-timeout=60s",
+                    "--endpoints", member.clientEndpoint(),
                     file.toString()));
         }
         return file;
