@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
     /** The message that the scenario brings about, as the row's first column quotes it. */
     String value();
 
-    /** Marks a scenario that runs only with {@code -Djangada.rows=all}: it waits for a long time limit, or needs several processes. */
+    /** Marks a scenario that runs only with {@code -Djangada.rows=all}: it waits for a long time limit, or needs special processes. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @EnabledIfSystemProperty(named = "jangada.rows", matches = "all", disabledReason = "needs -Djangada.rows=all")

@@ -69,7 +69,7 @@ class RowsOfClientsIT {
     void largeTransaction(Scene scene) throws Exception {
         Host host = scene.host("m1", LITTLE_MEMORY).serve();
 
-        sendLargeTransaction(host);
+        assertLargeTransactionFails(host);
 
         scene.assertDiagnosed(host);
     }
@@ -110,16 +110,19 @@ class RowsOfClientsIT {
             throw new IllegalStateException("a planted bug");
         }));
 
-        sendLargeTransaction(host);
+        assertLargeTransactionFails(host);
 
         scene.assertDiagnosed(host);
     }
 
     /** A transaction that writes, and so must hold all that it reads: more than {@link #LITTLE_MEMORY}. */
-    private static void sendLargeTransaction(Host host) {
+    private static void assertLargeTransactionFails(Host host) {
         host.put("key1", "x".repeat(200_000));
         host.put("key2", "x".repeat(200_000));
-        Program.inThisJvm("\nput other value\nget key --prefix\n\n\n", () -> Main.run(Tool.JANGADA,
-                new String[]{"txn", "--endpoints=" + host.endpoint(), "--command-timeout=60s"}));
+        Transcript.Ran ran = Program.inThisJvm("\nput other value\nget key --prefix\n\n\n",
+                () -> Main.run(Tool.JANGADA,
+                        new String[]{"txn", "--endpoints=" + host.endpoint(),
+                            "--command-timeout=60s"}));
+        assertThat(ran.exitCode()).as(ran.out().toStringUtf8()).isNotZero();
     }
 }

@@ -4,6 +4,9 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,27 +27,51 @@ class RowsOfDisksIT {
                 "jangada-test");
         host.serve();
 
-        Program.run(Map.of(), List.of("cp", "/dev/zero", host.path("filling").toString()));
-        Scene.await("a refused put", () -> host.attempt("put", "key", MEGABYTE).exitCode() != 0);
+        assertThat(Program.run(Map.of("LC_ALL", "C"),
+                List.of("cp", "/dev/zero", host.path("filling").toString())).output())
+                .contains("No space left on device");
+        Scene.await("a refused put",
+                () -> host.attempt("put", "key", MEGABYTE).exitCode() != 0 && scene.hasHappened());
 
         scene.assertDiagnosed(host);
     }
 
     /** Writes to the log fail behind the first megabyte of a file (getrlimit(2), RLIMIT_FSIZE). */
-    @Row.Slow
     @Row("member stops: the disk has failed")
     void failedDisk(Scene scene) throws Exception {
         assumeTrue(Program.isInstalled("prlimit"), "needs prlimit (Debian: util-linux)");
         MemberProcess member = scene.processes(1).start().awaitLeader();
-        String endpoints = "--endpoints=" + member.clientEndpoint();
-        assertThat(Scene.run(endpoints, "--command-timeout=60s", "put", "key", MEGABYTE).exitCode())
-                .isZero();
+        assertThat(isPut(member, "long", MEGABYTE)).isTrue();
 
-        Program.run(Map.of(),
-                List.of("prlimit", "--pid=" + member.pid(), "--fsize=" + MEGABYTE.length() + ":"));
-        Scene.run(endpoints, "put", "key", "refused");
+        limitFileBytes(member, Integer.toString(MEGABYTE.length()));
 
+        assertThat(isPut(member, "refused", "")).isFalse();
+        Scene.await("another start", () -> scene.hasSeen("the member starts again"));
         scene.assertDiagnosed(member.clientEndpoint());
+
+        limitFileBytes(member, "unlimited");
+
+        Scene.await("a write to the same process", () -> isPut(member, "short", ""));
+        assertThat(Cluster.contents(member)).containsKeys("long", "short");
+        assertThat(member.stop()).isZero();
+    }
+
+    /** Sets only the soft limit, so that the test can lift it again. */
+    private static void limitFileBytes(MemberProcess member, String bytes) {
+        Program.Result result = Program.run(Map.of(),
+                List.of("prlimit", "--pid=" + member.pid(), "--fsize=" + bytes + ":"));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    private static boolean isPut(MemberProcess member, String key, String value) {
+        try {
+            return member.kv(60_000)
+                    .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                            .setValue(ByteString.copyFromUtf8(value)).build())
+                    .hasHeader();
+        } catch (StatusRuntimeException refused) {
+            return false;
+        }
     }
 
     @Row.Slow
@@ -140,18 +167,6 @@ class RowsOfDisksIT {
         scene.assertDiagnosed(leader);
     }
 
-    @Row("the state cannot be read")
-    void damagedState(Scene scene) throws Exception {
-        List<Host> hosts = scene.cluster(3);
-        Host damaged = hosts.getLast().damage("member/db", "CURRENT", "MANIFEST");
-        assertThat(scene.doctorServer(damaged).output())
-                .containsPattern("warning +data +the state cannot be read");
-
-        damaged.serve();
-
-        scene.assertDiagnosed(hosts.getFirst());
-    }
-
     /** The first release writes the log. The second one finds the disk full when it changes the format, and is killed twice. */
     @Row.Slow
     @Row("an earlier release dropped writes")
@@ -169,7 +184,8 @@ class RowsOfDisksIT {
                 releases.get(1).launcher())) {
             member.launcher(launcher);
             cluster.start();
-            Scene.run("--endpoints=" + member.clientEndpoint(), "put", "key", "value");
+            Scene.run("--endpoints=" + member.clientEndpoint(), "--command-timeout=60s", "put",
+                    "key", "value");
             member.kill();
         }
 
@@ -207,7 +223,8 @@ class RowsOfDisksIT {
     void quota(Scene scene) throws Exception {
         Host host = scene.host("m1", "--quota-backend-bytes=500000").serve();
 
-        host.attempt("put", "key", MEGABYTE, "--command-timeout=60s");
+        assertThat(host.attempt("put", "key", MEGABYTE, "--command-timeout=60s").output())
+                .contains("database space exceeded");
 
         scene.assertDiagnosed(host);
     }

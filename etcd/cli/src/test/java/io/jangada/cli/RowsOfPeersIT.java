@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.network.LoggedProcess;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
@@ -77,12 +78,9 @@ class RowsOfPeersIT {
         assumeTrue(EtcdProcess.isInstalled(), "needs etcd (Debian: etcd-server)");
         List<Host> hosts = scene.hosts(3);
         Host.serve(hosts.subList(0, 2));
-        List<String> command = new ArrayList<>(List.of("etcd"));
-        command.addAll(hosts.getLast().flags());
 
-        Process etcd = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(scene.folder().resolve("etcd.log").toFile()).start();
-        scene.own(() -> etcd.destroyForcibly().waitFor());
+        scene.own(new LoggedProcess(scene.folder().resolve("etcd.log"))).start(List.of("etcd"),
+                hosts.getLast().flags());
 
         scene.assertDiagnosed(hosts.getFirst());
     }
@@ -103,6 +101,7 @@ class RowsOfPeersIT {
         scene.assertDiagnosed(away);
     }
 
+    /** The second release is the last one that knows no origins. */
     @Row.Slow
     @Row("protocol versions … but this member speaks …")
     void earlierReleaseInARestoredCluster(Scene scene) throws Exception {
@@ -113,7 +112,7 @@ class RowsOfPeersIT {
             member.start();
         }
 
-        members.getLast().launcher(Release.earlier().getLast().launcher());
+        members.getLast().launcher(Release.earlier().get(1).launcher());
         members.getLast().start();
 
         scene.assertDiagnosed(members.getFirst().clientEndpoint());

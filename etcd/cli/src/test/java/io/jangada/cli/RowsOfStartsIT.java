@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** The rows of docs/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT}. */
+/** The rows of docs/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT} and {@link RowsOfDamageIT}. */
 class RowsOfStartsIT {
     private static final String EXISTING = "--initial-cluster-state=existing";
     private static final String SIZE = "/_etcd/registry/t/_config/size";
@@ -49,9 +49,13 @@ class RowsOfStartsIT {
     @Row("cannot listen on …")
     void busyPort(Scene scene) throws Exception {
         var busy = scene.own(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        Host host = scene.host("m1",
+                "--listen-client-urls=http://127.0.0.1:" + busy.getLocalPort());
 
-        scene.assertRefused(
-                scene.host("m1", "--listen-client-urls=http://127.0.0.1:" + busy.getLocalPort()));
+        assertOneLine(runServer(host), "cannot listen on", Integer.toString(busy.getLocalPort()));
+
+        assertThat(host.path("")).doesNotExist();
+        scene.assertRefused(host);
     }
 
     @Row("data directory … is in use by another process")
@@ -62,6 +66,7 @@ class RowsOfStartsIT {
 
         scene.shows(second.refusal());
 
+        assertOneLine(runServer(second), first.path("") + " is in use by another process");
         scene.assertSays(report);
     }
 
@@ -74,16 +79,45 @@ class RowsOfStartsIT {
         scene.shows(host.refusal());
 
         scene.assertSays(report.output());
+        assertOneLine(runServer(host), host.path("") + " cannot be used");
+        // Bitnami's script reads the log of an ended process for ever, unless it finds this level.
+        Program.Result asEtcd = run(host,
+                Path.of(Program.path()).resolveSibling("etcd").toString());
+        assertThat(asEtcd.exitCode()).isOne();
+        assertThat(asEtcd.output().lines()).satisfiesExactly(
+                line -> assertThat(line).contains("\"level\":\"fatal\"", host.path("").toString()),
+                line -> assertThat(line).startsWith("jangada: "));
     }
 
     @Row("… belongs to …, but this is …")
-    void logOfAnotherMember(Scene scene) throws Exception {
+    void logOfAnotherCluster(Scene scene) throws Exception {
         Host own = scene.host("m1").serve();
         Host other = scene.host("m2").serve();
         own.close();
         other.close();
 
         scene.assertRefused(own.set("--wal-dir=" + other.path("member/wal")));
+
+        Program.Result ended = runServer(own);
+        assertThat(ended.exitCode()).as(ended.output()).isOne();
+        assertThat(ended.output().lines().toList().getLast()).contains("belongs to")
+                .containsIgnoringCase("cluster");
+    }
+
+    private static Program.Result runServer(Host host) {
+        return run(host, Program.path(), "server");
+    }
+
+    /** Runs {@code command} as a process with the flags of {@code host}, until it ends. */
+    private static Program.Result run(Host host, String... command) {
+        return Program.run(Map.of("JANGADA_JAVA_OPTS", MemberProcess.JAVA_OPTIONS),
+                Stream.concat(Stream.of(command), host.flags().stream()).toList());
+    }
+
+    /** Asserts that a process has ended with exit code 1 and a single line, which has {@code words}. */
+    private static void assertOneLine(Program.Result ended, String... words) {
+        assertThat(ended.exitCode()).as(ended.output()).isOne();
+        assertThat(ended.output().strip()).hasLineCount(1).contains(words).doesNotContain("\tat ");
     }
 
     @Row("has data that is not Jangada's")
@@ -198,33 +232,6 @@ class RowsOfStartsIT {
 
         assertThat(report).containsPattern("ok +data ");
         scene.assertDiagnosed(hosts.getFirst());
-    }
-
-    @Row("the log is damaged, and this member is alone")
-    void damagedLogAlone(Scene scene) throws Exception {
-        Host host = scene.cluster(1).getFirst();
-        host.put("later", "write");
-
-        scene.assertRefused(host.damage("member/wal", ".wal", Host.VALUE));
-    }
-
-    @Row("the log is damaged, and this member is alone")
-    void damagedLogOfTheOnlyVoter(Scene scene) throws Exception {
-        Host host = scene.cluster(1).getFirst();
-        host.announce(scene.host("m2"), "--learner");
-
-        scene.assertRefused(host.damage("member/wal", ".wal", Host.VALUE));
-    }
-
-    @Row("the state is damaged, and this member began alone")
-    void damagedStateAlone(Scene scene) throws Exception {
-        scene.assertRefused(scene.host("m1").serve().damage("member/db", "CURRENT", "MANIFEST"));
-    }
-
-    @Row("is damaged, and so is its copy")
-    void damagedIdentity(Scene scene) throws Exception {
-        scene.assertRefused(scene.host("m1").serve().damage("member", "identity", "jangada")
-                .damage("member", "identity.copy", "jangada"));
     }
 
     @Row("cannot join, since the other members belong to different clusters or restores")

@@ -17,7 +17,6 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.network.Network;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The rows of docs/troubleshooting.md in which there is no leader, or a member does not vote, or stops. */
@@ -42,28 +41,6 @@ class RowsOfVotesIT {
                         .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"))
                                 .build()))
                 .toString());
-
-        scene.assertDiagnosed(hosts.getFirst());
-    }
-
-    @Row("member has lost data and does not vote until it has caught up as a learner")
-    void emptyDirectory(Scene scene) throws Exception {
-        List<Host> hosts = scene.cluster(3);
-        hosts.get(1).close(); // Without a majority, nobody repairs the member.
-
-        hosts.getLast().wipe().start();
-
-        scene.assertDiagnosed(hosts.getFirst());
-    }
-
-    @Row("the log was damaged and is set aside")
-    void damagedLog(Scene scene) throws Exception {
-        List<Host> hosts = scene.cluster(3);
-        Host damaged = hosts.getLast().damage("member/wal", ".wal", Host.VALUE);
-        assertThat(scene.doctorServer(damaged).output())
-                .containsPattern("warning +data +the log is damaged");
-
-        damaged.serve();
 
         scene.assertDiagnosed(hosts.getFirst());
     }
@@ -124,22 +101,6 @@ class RowsOfVotesIT {
         hosts.getLast().falsify().start();
 
         scene.assertDiagnosed(hosts.getFirst());
-    }
-
-    @Row("another process runs as member …")
-    void copiedDirectory(Scene scene) throws Exception {
-        List<Host> hosts = scene.cluster(3);
-        Host original = hosts.getLast();
-        original.close();
-        Host copy = scene.host("m3").knows(hosts);
-        for (Path file : original.files().keySet()) {
-            Files.copy(file, copy.path(original.path("").relativize(file).toString()));
-        }
-        original.serve();
-
-        copy.runToItsEnd();
-
-        scene.assertDiagnosed(copy);
     }
 
     /** A restore by an earlier release keeps the member's origin. The test puts the old identity back, which has the same effect. */

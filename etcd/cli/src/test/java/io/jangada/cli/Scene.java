@@ -128,6 +128,13 @@ final class Scene {
         return cluster;
     }
 
+    /** A stopped host with the name, the peer URL and the directory of {@code member}, which must have ended. */
+    Host hostOf(MemberProcess member) throws IOException {
+        return host(String.valueOf(member.dataDir().getFileName()),
+                "--data-dir=" + member.dataDir(),
+                "--initial-advertise-peer-urls=" + member.peerUrl());
+    }
+
     /** Mounts a file system on {@code directory}, until the end. Skips the scenario if this process may not. */
     void mount(Path directory, String... arguments) {
         List<String> command = new ArrayList<>(List.of("mount"));
@@ -200,17 +207,18 @@ final class Scene {
         assertDiagnosed(host.endpoint(), flags);
     }
 
-    /** The same for any endpoint. A short time limit keeps this quick; if the machine stalls, the doctor is asked again. */
+    /** The same for any endpoint. The doctor begins with a short time limit; on a slow machine, it runs again with longer ones. */
     void assertDiagnosed(String endpoint, String... flags) {
         await(message, this::hasHappened);
-        String[] arguments = Stream.concat(
-                Stream.of("doctor", "--endpoints=" + endpoint, "--command-timeout=700ms"),
-                Stream.of(flags)).toArray(String[]::new);
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS / 3);
+        long startNanos = System.nanoTime();
+        long elapsedMillis = 0;
         String report;
         do {
-            report = run(arguments).output();
-        } while (!agrees(report) && System.nanoTime() - endNanos < 0);
+            String limit = "--command-timeout=" + (700 + elapsedMillis / 4) + "ms";
+            report = run(Stream.concat(Stream.of("doctor", "--endpoints=" + endpoint, limit),
+                    Stream.of(flags)).toArray(String[]::new)).output();
+            elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        } while (!agrees(report) && elapsedMillis < TimeUnit.SECONDS.toMillis(WAIT_SECONDS));
         System.out.println(message + "\n" + report);
         assertSays(report);
     }

@@ -1,0 +1,173 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The rows of docs/troubleshooting.md in which the files of a member are damaged, lost or copied. */
+class RowsOfDamageIT {
+    private static final String VOTES_AGAIN = "member has caught up and votes again";
+
+    @Row("the log is damaged, and this member is alone")
+    void damagedLogAlone(Scene scene) throws Exception {
+        Cluster cluster = scene.processes(1).start();
+        MemberProcess member = cluster.members().getFirst();
+        Map<String, String> acknowledged;
+        try (var writers = new Writers(cluster.members(), 2)) {
+            writers.awaitMore(500);
+            acknowledged = writers.acknowledged();
+        }
+        member.kill();
+        LogSegment segment = LogSegment.last(member);
+        segment.flipABit();
+        byte[] damaged = Files.readAllBytes(segment.file());
+
+        member.start();
+
+        assertThat(member.awaitExit()).as(member.lastLogged()).isOne();
+        assertThat(member.logged().strip().lines().toList().getLast())
+                .contains(segment.file().toString(), "restore a backup")
+                .containsPattern("at byte \\d+");
+        scene.assertRefused(scene.hostOf(member));
+        assertThat(segment.file()).hasBinaryContent(damaged);
+
+        segment.flipABit();
+        assertThat(cluster.start().assertEqualData()).containsAllEntriesOf(acknowledged);
+    }
+
+    @Row("the log is damaged, and this member is alone")
+    void damagedLogOfTheOnlyVoter(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.announce(scene.host("m2"), "--learner");
+
+        scene.assertRefused(host.damage("member/wal", ".wal", Host.VALUE));
+    }
+
+    /** While clients write, one follower loses a part of its log. After its repair, the other follower loses its whole directory. */
+    @Row("the log was damaged and is set aside")
+    void damagedLogAndDeletedDirectory(Scene scene) throws Exception {
+        Cluster cluster = scene
+                .processes(3, "--snapshot-count=500", "--snapshot-catchup-entries=100").start();
+        Writers writers = scene.own(new Writers(cluster.members(), 4));
+        writers.awaitMore(2_000);
+
+        List<MemberProcess> followers = followers(cluster);
+        MemberProcess damaged = followers.getFirst();
+        damaged.kill();
+        LogSegment.last(damaged).flipABit();
+        assertThat(scene.doctorServer(scene.hostOf(damaged)).output())
+                .containsPattern("warning +data +the log is damaged");
+        startAndAwaitRepair(cluster, damaged);
+        writers.awaitMore(500);
+
+        MemberProcess wiped = followers.getLast();
+        wiped.kill();
+        Folders.delete(wiped.dataDir());
+        startAndAwaitRepair(cluster, wiped);
+        writers.awaitMore(500);
+
+        writers.stop();
+        assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
+        scene.assertDiagnosed(wiped.clientEndpoint());
+    }
+
+    /** Without a majority, nobody repairs the member. So the doctor finds it before its repair. */
+    @Row("member has lost data and does not vote until it has caught up as a learner")
+    void emptyDirectoryWithoutAMajority(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3);
+        hosts.get(1).close();
+
+        hosts.getLast().wipe().start();
+
+        scene.assertDiagnosed(hosts.getFirst());
+    }
+
+    @Row("the state is damaged, and this member began alone")
+    void damagedStateAlone(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1").serve().damage("member/db", "CURRENT", "MANIFEST"));
+    }
+
+    @Row("the state cannot be read")
+    void damagedState(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3);
+        Host damaged = hosts.getLast().damage("member/db", "CURRENT", "MANIFEST");
+        assertThat(scene.doctorServer(damaged).output())
+                .containsPattern("warning +data +the state cannot be read");
+
+        damaged.serve();
+
+        scene.assertDiagnosed(hosts.getFirst());
+    }
+
+    @Row("is damaged, and so is its copy")
+    void damagedIdentity(Scene scene) throws Exception {
+        scene.assertRefused(scene.host("m1").serve().damage("member", "identity", "jangada")
+                .damage("member", "identity.copy", "jangada"));
+    }
+
+    /** The original and its copy each have their own ports. The process that starts second stops, and says why. */
+    @Row("another process runs as member …")
+    void copiedDirectory(Scene scene) throws Exception {
+        Cluster cluster = scene.processes(3).start();
+        Writers writers = scene.own(new Writers(cluster.members(), 4));
+        writers.awaitMore(500);
+        MemberProcess original = followers(cluster).getFirst();
+
+        MemberProcess late = killAndCopy(scene, original);
+        original.start();
+        cluster.awaitLeaderEverywhere();
+        writers.awaitMore(500);
+        assertStopsBeside(original, late);
+        writers.awaitMore(500);
+
+        MemberProcess early = killAndCopy(scene, original);
+        early.start();
+        Scene.await("both peers to hear the copy",
+                () -> count("\"connected to a peer", early) >= 2);
+        writers.awaitMore(500);
+        assertStopsBeside(early, original);
+        assertThat(early.leads()).isFalse();
+        early.kill();
+        writers.awaitMore(500);
+
+        startAndAwaitRepair(cluster, original);
+        writers.stop();
+        assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
+        scene.assertDiagnosed(late.clientEndpoint());
+    }
+
+    private static MemberProcess killAndCopy(Scene scene, MemberProcess original) throws Exception {
+        original.kill();
+        Path folder = Files.createTempDirectory(scene.folder(), "copy");
+        return scene.own(original.copy(Cluster.freeAddress("copy"), folder));
+    }
+
+    private static void assertStopsBeside(MemberProcess running, MemberProcess second)
+            throws Exception {
+        second.start();
+        assertThat(second.awaitExit()).as(second.lastLogged()).isOne();
+        assertThat(second.logged()).contains("another process runs as member",
+                "Two copies of one data directory must not run");
+        assertThat(running.isAlive()).as(running.lastLogged()).isTrue();
+    }
+
+    private static void startAndAwaitRepair(Cluster cluster, MemberProcess member)
+            throws Exception {
+        member.start();
+        cluster.awaitLeaderEverywhere();
+        Scene.await("the member to vote again", () -> count(VOTES_AGAIN, member) == 1);
+    }
+
+    private static List<MemberProcess> followers(Cluster cluster) {
+        MemberProcess leader = cluster.awaitLeader();
+        return cluster.members().stream().filter(member -> member != leader).toList();
+    }
+
+    private static long count(String text, MemberProcess member) {
+        return member.logged().lines().filter(line -> line.contains(text)).count();
+    }
+}
