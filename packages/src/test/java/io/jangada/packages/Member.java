@@ -4,6 +4,7 @@ package io.jangada.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.FreePorts;
+import io.jangada.network.LoggedProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,17 +25,15 @@ final class Member implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1).build();
 
+    private final LoggedProcess member;
     private final Process process;
-    private final Path log;
 
     Member(List<String> command, Map<String, String> variables, Path log) throws IOException {
-        this.log = log;
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().clear();
-        builder.environment().put("PATH", PATH);
-        builder.environment().putAll(variables);
-        process = builder.start();
+        member = new LoggedProcess(log);
+        member.environment().clear();
+        member.environment().put("PATH", PATH);
+        member.environment().putAll(variables);
+        process = member.start(command, List.of()).process();
     }
 
     static String freeUrl() throws IOException {
@@ -99,14 +98,8 @@ final class Member implements AutoCloseable {
     }
 
     /** Waits until the log has {@code text}. */
-    void awaitLog(String text) throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        boolean mayCome = true;
-        while (mayCome && !log().contains(text)) {
-            mayCome = !process.waitFor(100, TimeUnit.MILLISECONDS)
-                    && System.nanoTime() - endNanos < 0;
-        }
-        assertThat(log()).contains(text);
+    void awaitLog(String text) {
+        member.says(text);
     }
 
     /** The number of the user that the JVM runs as. */
@@ -116,19 +109,17 @@ final class Member implements AutoCloseable {
     }
 
     /** Sends SIGTERM to the JVM, and checks that the command ends well. */
-    void stop() throws IOException, InterruptedException {
+    void stop() {
         jvm().destroy();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(log()).isZero();
+        assertThat(member.awaitExit()).as(this::log).isZero();
     }
 
-    String log() throws IOException {
-        return Files.readString(log);
+    String log() {
+        return member.logged();
     }
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().onExit().join();
+        member.close();
     }
 }

@@ -3,7 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
+import io.jangada.network.MemberUrls;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
@@ -32,13 +32,8 @@ final class ServerHere implements AutoCloseable {
 
     /** The flags of a member at free ports; {@code more} override them. */
     static List<String> flags(Path folder, String... more) throws IOException {
-        List<Integer> ports = FreePorts.reserve(2);
-        String client = "http://127.0.0.1:" + ports.get(0);
-        String peer = "http://127.0.0.1:" + ports.get(1);
-        List<String> all = new ArrayList<>(List.of("--name=m1", "--data-dir=" + folder,
-                "--listen-client-urls=" + client, "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
-                "--bcrypt-cost=4"));
+        List<String> all = MemberUrls.free("m1").flags(folder, List.of());
+        all.add("--bcrypt-cost=4");
         all.addAll(List.of(more));
         return all;
     }
