@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class Load implements AutoCloseable {
     private static final int TICKS_A_SECOND = 100;
     /** With few open writes, the load falls when the machine is slow. Otherwise a target might never catch up. */
-    private static final int OPEN_MAX = Running.IS_FULL ? 500 : 2;
+    private static final int OPEN_MAX = Sites.IS_FULL ? 500 : 2;
     private static final int KEYS = 10_000;
     private static final int RENEWAL_SECONDS = 15;
     private static final Set<Status.Code> CLOSED = Set.of(Status.Code.DATA_LOSS,

@@ -26,6 +26,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
+import io.jangada.network.LoggedProcess;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +56,7 @@ class MoveIT {
     /** Jangada ends a lease in one revision if it has at most this many keys. */
     private static final int LEASED_KEYS_MAX = 100_000;
     /** More keys than a revision may have operations. */
-    private static final int MANY_KEYS = Running.IS_FULL ? LEASED_KEYS_MAX : 10_000;
+    private static final int MANY_KEYS = Sites.IS_FULL ? LEASED_KEYS_MAX : 10_000;
     /** The keys of a large deletion have at least this size together, which no request holds. */
     private static final int DELETED_BYTES_MIN = 2 << 20;
 
@@ -70,7 +71,7 @@ class MoveIT {
     void everyKindOfRevisionArrivesAsOneRevisionInBothDirections() throws IOException {
         Site etcd = sites.etcd(1, PATIENT_MEMBER, sites.signedTokens()).withUsers();
         Site jangada = sites.jangada(1, PATIENT_MEMBER, sites.signedTokens());
-        Running follow = sites.migrate("follow", etcd, jangada).says("following");
+        LoggedProcess follow = sites.migrate("follow", etcd, jangada).says("following");
         writeEveryKind(etcd, jangada, follow, 10, LEASED_KEYS_MAX);
         refuses(jangada, "this cluster is a standby");
         assertThatThrownBy(() -> jangada.renew(13, 13))
@@ -91,7 +92,7 @@ class MoveIT {
         assertThat(etcd.put("back", 13)).isEqualTo(jangada.revision() + 1);
     }
 
-    private static void writeEveryKind(Site source, Site target, Running follow, long lease,
+    private static void writeEveryKind(Site source, Site target, LoggedProcess follow, long lease,
             int leasedCount) {
         LongStream.range(lease, lease + 4).forEach(id -> source.grant(id, HOUR + id));
         source.putAll(MANY_KEYS, i -> putOfMany("prefix/" + i, MANY_KEYS));
@@ -137,7 +138,7 @@ class MoveIT {
         Site jangada = sites.jangada(1, PATIENT_MEMBER, "--max-request-bytes=20000");
         etcd.grant(1, HOUR);
 
-        Running follow = fillsTheGapsOfCompactions(etcd, jangada);
+        LoggedProcess follow = fillsTheGapsOfCompactions(etcd, jangada);
         fillsTheGapOfALargeRevision(etcd, jangada, follow);
         goesOnWithAnInterruptedFill(etcd, jangada, follow);
         copiesUsersToJangada(etcd, jangada, follow);
@@ -148,12 +149,12 @@ class MoveIT {
     }
 
     /* Returns the last follower, which still runs. */
-    private Running fillsTheGapsOfCompactions(Site etcd, Site jangada) throws IOException {
+    private LoggedProcess fillsTheGapsOfCompactions(Site etcd, Site jangada) throws IOException {
         long seed = Long.getLong("jangada.seed", 1);
         System.out.println("seed " + seed);
         var random = new SplittableRandom(seed);
         writeAndCompact(etcd, random, 20);
-        Running follow = sites.migrate("follow", etcd, jangada).says("the target is empty");
+        LoggedProcess follow = sites.migrate("follow", etcd, jangada).says("the target is empty");
         jangada.awaitEqual(etcd, follow.says("the hashes are equal"));
         for (int keptCount : List.of(0, 20)) {
             follow.close();
@@ -178,7 +179,7 @@ class MoveIT {
         site.compact(site.revision() - keptCount);
     }
 
-    private static void fillsTheGapOfALargeRevision(Site etcd, Site jangada, Running follow)
+    private static void fillsTheGapOfALargeRevision(Site etcd, Site jangada, LoggedProcess follow)
             throws StatusException, InterruptedException {
         var watch = WatchGrpc.newBlockingV2Stub(jangada.asRoot()).watch();
         watch.write(WatchRequest.newBuilder()
@@ -191,7 +192,7 @@ class MoveIT {
         assertThatThrownBy(watch::read).hasMessageContaining("a snapshot is filling this standby");
     }
 
-    private void goesOnWithAnInterruptedFill(Site etcd, Site jangada, Running follow)
+    private void goesOnWithAnInterruptedFill(Site etcd, Site jangada, LoggedProcess follow)
             throws IOException {
         etcd.putAll(1, i -> PutRequest.newBuilder().setKey(bytes("huge"))
                 .setValue(bytes("x".repeat(100_000))));
@@ -210,14 +211,16 @@ class MoveIT {
         jangada.awaitEqual(etcd, follow.says("the hashes are equal"));
     }
 
-    private void copiesUsersToJangada(Site etcd, Site jangada, Running follow) throws IOException {
+    private void copiesUsersToJangada(Site etcd, Site jangada, LoggedProcess follow)
+            throws IOException {
         awaitLogIn(etcd.withUsers(), jangada, follow, "second");
         awaitLogIn(etcd, jangada, follow, "third");
         assertThat(sites.migrate("check", etcd, jangada, "--user=app:third", PATIENT_DIAL).exits(1))
                 .contains("at the source", "needs the role root");
     }
 
-    private static void fillsTheGapOfTooManyOperations(Site etcd, Site jangada, Running follow) {
+    private static void fillsTheGapOfTooManyOperations(Site etcd, Site jangada,
+            LoggedProcess follow) {
         etcd.putInOneRevision(4_001);
         jangada.awaitEqual(etcd,
                 follow.says("revision " + etcd.revision() + " needs more than 4000 operations"));
@@ -227,23 +230,23 @@ class MoveIT {
             throws IOException {
         long last = etcd.revision() + 20_001;
         etcd.addRevisions(20_001);
-        Running change = sites.migrate("switch", etcd, jangada, PATIENT)
+        LoggedProcess change = sites.migrate("switch", etcd, jangada, PATIENT)
                 .says("the target is over 20000 revisions behind");
-        Running follow = sites.migrate("follow", etcd, jangada)
+        LoggedProcess follow = sites.migrate("follow", etcd, jangada)
                 .says("the target is 20001 revisions behind");
         assertThat(change.exits(0)).contains("switched at revision " + last + ";");
         follow.exits(0);
     }
 
     private void copiesUsersToEtcdOrEnds(Site jangada, Site etcd) throws IOException {
-        Running follow = sites.migrate("follow", jangada, etcd).says("following");
+        LoggedProcess follow = sites.migrate("follow", jangada, etcd).says("following");
         jangada.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("new").build());
         jangada.auth().userAdd(AuthUserAddRequest.newBuilder().setName("tool")
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
         jangada.auth().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("app").build());
         jangada.auth().userGrantRole(
                 AuthUserGrantRoleRequest.newBuilder().setUser("tool").setRole("new").build());
-        Running.await(follow::output,
+        Site.await(follow::output,
                 () -> etcd.auth().userGet(AuthUserGetRequest.newBuilder().setName("tool").build())
                         .getRolesCount() == 1
                         && etcd.auth().roleList(AuthRoleListRequest.getDefaultInstance())
@@ -258,9 +261,10 @@ class MoveIT {
         }
     }
 
-    private static void awaitLogIn(Site source, Site target, Running follow, String password) {
+    private static void awaitLogIn(Site source, Site target, LoggedProcess follow,
+            String password) {
         changePassword(source, password);
-        Running.await(follow::output,
+        Site.await(follow::output,
                 () -> !target.auth().authenticate(AuthenticateRequest.newBuilder().setName("app")
                         .setPassword(password).build()).getToken().isEmpty());
     }
@@ -291,17 +295,17 @@ class MoveIT {
             etcd.grant(9, 5);
             fence(etcd, fence, AlarmAction.ACTIVATE);
         } while (etcd.leases().isEmpty());
-        Running.await(() -> "the lease to run out", () -> hasRunOut(etcd, 9));
+        Site.await(() -> "the lease to run out", () -> hasRunOut(etcd, 9));
 
-        try (Running follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
+        try (LoggedProcess follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
                 .says("restart its leader")) {
             do {
                 etcd.members().getFirst().restart();
                 etcd.awaitMembers();
-                Running.await(follow::output,
+                Site.await(follow::output,
                         () -> follow.output().contains("following") || hasRunOut(etcd, 9));
             } while (!follow.output().contains("following") && isFenced(etcd));
-            Running.await(follow.says("following")::output, () -> etcd.leases().isEmpty());
+            Site.await(follow.says("following")::output, () -> etcd.leases().isEmpty());
         }
     }
 
@@ -348,7 +352,7 @@ class MoveIT {
         Site first = sites.jangada(1, PATIENT_MEMBER).withUsers();
         Site second = sites.jangada(1, PATIENT_MEMBER);
         first.put("a", 0);
-        Running follow = sites.migrate("follow", first, second).says("the hashes are equal");
+        LoggedProcess follow = sites.migrate("follow", first, second).says("the hashes are equal");
 
         fence(first, Fences.of(clusterId(second) + 1, 1), AlarmAction.ACTIVATE);
         assertThat(sites.migrate("switch", first, second, PATIENT).exits(1))

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.network.LoggedProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 @Tag("moves")
 class MoveUnderLoadIT {
-    private static final boolean IS_FULL = Running.IS_FULL;
+    private static final boolean IS_FULL = Sites.IS_FULL;
     private static final int MEMBERS = IS_FULL ? 3 : 1;
     private static final int VALUE_BYTES = 10_000;
     private static final int KEYS = Integer.getInteger("jangada.keys", IS_FULL ? 100_000 : 2_000);
@@ -52,7 +53,7 @@ class MoveUnderLoadIT {
                 load.rate(RATE_BACK);
                 move(sites, jangada, etcd, load);
                 long last = load.acknowledgedRevision();
-                Running.await(() -> "the watch", () -> load.watchedRevision() > last);
+                Site.await(() -> "the watch", () -> load.watchedRevision() > last);
                 load.assertNothingIsLost();
                 assertThat(load.pauses()).hasSize(2);
             }
@@ -87,14 +88,14 @@ class MoveUnderLoadIT {
         long begunNanos = System.nanoTime();
         long first = load.acknowledgedRevision();
         int pauseCount = load.pauses().size();
-        Running follow = sites.migrate("follow", source, target).says("following")
+        LoggedProcess follow = sites.migrate("follow", source, target).says("following")
                 .says("the hashes are equal");
         // A shared machine promises no times, so only the full run has the usual limit.
         String switched = sites
                 .migrate("switch", source, target, IS_FULL ? "--wait=10m" : "--wait=3m",
                         IS_FULL ? "--max-pause=2s" : "--max-pause=1m")
                 .exits(0);
-        Running.await(() -> "a write at the target", () -> load.pauses().size() > pauseCount);
+        Site.await(() -> "a write at the target", () -> load.pauses().size() > pauseCount);
         double seconds = (System.nanoTime() - begunNanos) / 1e9;
         System.out.printf("%s%s%.0f s, %.0f writes a second; the clients waited %d ms%n",
                 follow.exits(0), switched, seconds,

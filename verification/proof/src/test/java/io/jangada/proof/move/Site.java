@@ -31,7 +31,9 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.network.FreePorts;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.MemberUrls;
+import io.jangada.network.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +42,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,29 +56,25 @@ public final class Site {
     static final String PASSWORD = "secret";
     static final ByteString ALL = bytes("\0");
 
-    private final List<Running> members = new ArrayList<>();
+    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
+    private final List<LoggedProcess> members = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
     private final List<ManagedChannel> asRoot = new ArrayList<>();
     private final List<ManagedChannel> asApp = new ArrayList<>();
 
     Site(Sites sites, List<String> program, int size, Path data) throws IOException {
-        List<Integer> ports = FreePorts.reserve(2 * size);
-        List<String> peers = ports.stream().skip(size).map(port -> "http://127.0.0.1:" + port)
-                .toList();
-        String all = IntStream.range(0, size).mapToObj(i -> "m" + i + "=" + peers.get(i))
-                .collect(Collectors.joining(","));
+        List<MemberUrls> all = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            endpoints.add("https://127.0.0.1:" + ports.get(i));
-            List<String> command = new ArrayList<>(program);
-            command.addAll(List.of("--name=m" + i, "--data-dir=" + data.resolve("m" + i),
-                    "--initial-cluster=" + all,
-                    "--listen-client-urls=" + endpoints.get(i),
-                    "--advertise-client-urls=" + endpoints.get(i),
-                    "--listen-peer-urls=" + peers.get(i),
-                    "--initial-advertise-peer-urls=" + peers.get(i)));
-            members.add(sites.start("member", command));
-            asRoot.add(sites.connect(ports.get(i), "root"));
-            asApp.add(sites.connect(ports.get(i), "app"));
+            MemberUrls free = MemberUrls.free("m" + i);
+            all.add(new MemberUrls(free.name(), "https://" + free.endpoint(), free.peerUrl()));
+        }
+        for (MemberUrls member : all) {
+            endpoints.add(member.clientUrl());
+            members.add(sites.start("member", program,
+                    member.flags(data.resolve(member.name()), all)));
+            asRoot.add(sites.connect(member.endpoint(), "root"));
+            asApp.add(sites.connect(member.endpoint(), "app"));
         }
         awaitMembers();
     }
@@ -81,7 +83,7 @@ public final class Site {
     public void awaitMembers() {
         for (int i = 0; i < members.size(); i++) {
             ManagedChannel channel = asRoot.get(i);
-            Running.await(members.get(i).says("ready to serve client requests")::output, () -> {
+            await(members.get(i).says(LoggedProcess.READY)::output, () -> {
                 channel.resetConnectBackoff();
                 return KVGrpc.newBlockingStub(channel).withDeadlineAfter(Duration.ofSeconds(2))
                         .range(RangeRequest.newBuilder().setKey(ALL).build()).hasHeader();
@@ -90,7 +92,7 @@ public final class Site {
         }
     }
 
-    public List<Running> members() {
+    public List<LoggedProcess> members() {
         return members;
     }
 
@@ -143,7 +145,7 @@ public final class Site {
 
     /* On a slow machine, an election can take the answer of a change, or the change itself. */
     private static void ensure(Runnable change) {
-        Running.await(() -> "a change of users", () -> {
+        await(() -> "a change of users", () -> {
             try {
                 change.run();
             } catch (StatusRuntimeException failed) {
@@ -256,9 +258,27 @@ public final class Site {
     }
 
     /** Waits until this cluster has the history, the compaction and the leases of {@code source}. */
-    void awaitEqual(Site source, Running follow) {
-        Running.await(() -> source.state() + ":\n" + follow.output(),
+    void awaitEqual(Site source, LoggedProcess follow) {
+        await(() -> source.state() + ":\n" + follow.output(),
                 () -> revision() == source.revision() && state().equals(source.state()));
+    }
+
+    /** Asks until {@code condition} holds. A failed call counts as no. */
+    public static void await(Supplier<String> what, BooleanSupplier condition) {
+        var failure = new AtomicReference<>("");
+        Polling.until(() -> what.get() + failure.get(), Polling.PATIENCE, () -> {
+            long askedNanos = System.nanoTime();
+            try {
+                if (condition.getAsBoolean()) {
+                    return true;
+                }
+            } catch (StatusRuntimeException failed) {
+                failure.set(" (" + failed.getMessage() + ")");
+            }
+            // A costly question, such as a hash, would take the processors from the work that it waits for.
+            LockSupport.parkNanos(Math.min(10 * (System.nanoTime() - askedNanos), PAUSE_NANOS_MAX));
+            return false;
+        });
     }
 
     static ByteString bytes(String text) {

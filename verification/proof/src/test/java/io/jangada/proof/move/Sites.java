@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.network.LoggedProcess;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
@@ -20,13 +21,14 @@ import java.util.stream.Stream;
 
 /** The clusters and commands of one test. All clients use TLS; a certificate names the user, root or app. */
 public final class Sites implements AutoCloseable {
+    static final boolean IS_FULL = "full".equals(System.getProperty("jangada.scale"));
     static final String JANGADA = System.getProperty("jangada.server", "");
     static final String ETCD = System.getProperty("jangada.etcd", "etcd");
 
     private final Path folder;
     private final TestAuthority authority;
     private final Map<String, PeerTls> certificates = new HashMap<>();
-    private final List<Running> processes = new ArrayList<>();
+    private final List<LoggedProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     public Sites(Path folder) throws IOException {
@@ -64,13 +66,14 @@ public final class Sites implements AutoCloseable {
     }
 
     /** Starts {@code jangada migrate verb}, as root with a password unless {@code flags} say otherwise. */
-    public Running migrate(String verb, Site source, Site target, String... flags)
+    public LoggedProcess migrate(String verb, Site source, Site target, String... flags)
             throws IOException {
         return migrate(verb, source, target.endpoints(), flags);
     }
 
     /** The same, with the endpoints of the target. */
-    Running migrate(String verb, Site source, String target, String... flags) throws IOException {
+    LoggedProcess migrate(String verb, Site source, String target, String... flags)
+            throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(JANGADA, "migrate", verb, "--endpoints=" + source.endpoints(),
                         "--dest-endpoints=" + target, "--user=root:" + Site.PASSWORD,
@@ -81,17 +84,19 @@ public final class Sites implements AutoCloseable {
                     side + "cert=" + of("root").certificateFile(),
                     side + "key=" + of("root").keyFile()));
         }
-        command.addAll(List.of(flags));
-        return start(verb, command);
+        return start(verb, command, List.of(flags));
     }
 
-    Running start(String name, List<String> command) throws IOException {
-        processes.add(new Running(command, folder.resolve(processes.size() + "-" + name + ".log")));
-        return processes.getLast();
+    LoggedProcess start(String name, List<String> program, List<String> flags) throws IOException {
+        var process = new LoggedProcess(folder.resolve(processes.size() + "-" + name + ".log"));
+        processes.add(process);
+        process.environment().put("JANGADA_JAVA_OPTS", System.getenv()
+                .getOrDefault("JANGADA_JAVA_OPTS", IS_FULL ? "" : LoggedProcess.JAVA_OPTIONS));
+        return process.start(program, flags);
     }
 
-    ManagedChannel connect(int port, String user) throws IOException {
-        channels.add(NettyChannelBuilder.forAddress("127.0.0.1", port).directExecutor()
+    ManagedChannel connect(String endpoint, String user) throws IOException {
+        channels.add(NettyChannelBuilder.forTarget(endpoint).directExecutor()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .sslContext(GrpcSslContexts.forClient().trustManager(authority.file().toFile())
                         .keyManager(of(user).certificateFile().toFile(),
@@ -108,6 +113,6 @@ public final class Sites implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        processes.forEach(Running::close);
+        processes.forEach(LoggedProcess::close);
     }
 }

@@ -11,7 +11,7 @@ import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import io.jangada.checker.revision.RevisionChecker;
-import io.jangada.proof.move.Running;
+import io.jangada.network.LoggedProcess;
 import io.jangada.proof.move.Site;
 import io.jangada.proof.move.Sites;
 import java.io.IOException;
@@ -100,7 +100,7 @@ class MoveKillsIT {
                     .as("changes of the cluster that accepts writes").hasSize(moveCount);
             awaitEvents(atEtcd, 0);
             awaitEvents(watcher, 1);
-            both.forEach(site -> Running.await(() -> "one hash, not " + site.hashes(0),
+            both.forEach(site -> Site.await(() -> "one hash, not " + site.hashes(0),
                     () -> site.hashes(0).size() == 1));
             Verdict verdict = RevisionChecker
                     .check(Torture.history(records, List.of(watcher, atEtcd)));
@@ -122,7 +122,7 @@ class MoveKillsIT {
         Site source = both.get(from);
         Site target = both.get(1 - from);
         awaitPutAt(from);
-        Running follow = sites.migrate("follow", source, target, "--hash-interval=2s")
+        LoggedProcess follow = sites.migrate("follow", source, target, "--hash-interval=2s")
                 .says(hasStandby ? "following" : "filling");
         hasStandby = true;
         kill(Map.of("follow", follow), 1_000, random);
@@ -130,10 +130,11 @@ class MoveKillsIT {
         whenFollowing.run();
 
         phase = 2 * number + 1;
-        Running change = sites.migrate("switch", source, target, "--max-pause=1m", "--wait=3m")
+        LoggedProcess change = sites
+                .migrate("switch", source, target, "--max-pause=1m", "--wait=3m")
                 .says("stopping the writes");
         kill(Map.of("follow", follow, "switch", change), 400, random);
-        for (int i = 0; i < 3 && change.exitCode() != 0; i++) {
+        for (int i = 0; i < 3 && change.awaitExit() != 0; i++) {
             System.out.println("  "
                     + change.says("the source is open again").output().lines().toList().getLast());
             awaitPutAt(from);
@@ -145,9 +146,10 @@ class MoveKillsIT {
         awaitPutAt(1 - from);
     }
 
-    private void kill(Map<String, Running> commands, int withinMillis, SplittableRandom random)
+    private void kill(Map<String, LoggedProcess> commands, int withinMillis,
+            SplittableRandom random)
             throws IOException {
-        TreeMap<String, Running> victims = new TreeMap<>(commands);
+        TreeMap<String, LoggedProcess> victims = new TreeMap<>(commands);
         victims.put("etcd", both.getFirst().members().get(random.nextInt(3)));
         victims.put("Jangada", both.getLast().members().get(random.nextInt(3)));
         var victim = List.copyOf(victims.entrySet()).get(random.nextInt(victims.size()));
@@ -163,7 +165,7 @@ class MoveKillsIT {
 
     private void awaitPutAt(int site) {
         int count = acceptedBy.size();
-        Running.await(() -> "a put at cluster " + site,
+        Site.await(() -> "a put at cluster " + site,
                 () -> acceptedBy.size() > count && acceptedBy.lastEntry().getValue() == site);
     }
 
