@@ -306,13 +306,27 @@ class MoveIT {
                         () -> follow.output().contains("following") || hasRunOut(etcd, 9));
             } while (!follow.output().contains("following") && isFenced(etcd));
             Site.await(follow.says("following")::output, () -> etcd.leases().isEmpty());
+            renewsALeaseAgainAndAgain(jangada, etcd, follow);
         }
     }
 
+    /* The follower renews a lease when it first sees it, and then after each quarter of its time. */
+    private static void renewsALeaseAgainAndAgain(Site jangada, Site etcd, LoggedProcess follow) {
+        jangada.grant(8, 40);
+        Site.await(follow::output, () -> !etcd.leases().isEmpty());
+        Site.await(follow::output, () -> secondsLeft(etcd, 8) <= 33);
+        Site.await(() -> "a renewal at the target", () -> secondsLeft(etcd, 8) > 33);
+        jangada.revoke(8);
+        Site.await(follow::output, () -> etcd.leases().isEmpty());
+    }
+
     private static boolean hasRunOut(Site site, long lease) {
+        return secondsLeft(site, lease) < 0;
+    }
+
+    private static long secondsLeft(Site site, long lease) {
         return site.lease()
-                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
-                .getTTL() < 0;
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()).getTTL();
     }
 
     /* The target hears nothing while the source is closed, so the switch cannot end its comparison. */
