@@ -16,13 +16,16 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes under load: a split, a fourth host, and a {@code kill -9} during each. */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ShardedStoreIT {
     private static final int SHARDS = Integer.getInteger("shards", 1_000);
     private static final List<Integer> HOSTS = List.of(1, 2, 3, 4);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The two archives, unpacked. */
 @Tag("thorough")
+@Tag("packages")
 class ArchivesIT {
     private static Path unpacked(Path archive, Path folder) throws Exception {
         Programs.run("tar", "-xzf", archive.toString(), "-C", folder.toString());

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package from its installation to its purge, in a copy of this machine. */
 @Tag("thorough")
+@Tag("packages")
 class DebianIT {
     private static final Path PACKAGE = Built.file("-" + Built.ARCHITECTURE + ".deb");
     private static final long PACKAGE_BYTES_MAX = 85_000_000;

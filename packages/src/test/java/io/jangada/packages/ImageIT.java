@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The OCI images. */
 @Tag("thorough")
+@Tag("packages")
 class ImageIT {
     private static final long LAYERS_BYTES_MAX = 60_000_000;
     /** As an engine does, this gives a new volume the owner and the mode of the image's directory. */

@@ -24,6 +24,7 @@ import org.yaml.snakeyaml.Yaml;
  * mounts and probes. The node has a network of its own, since kubeadm fixes the ports.
  */
 @Tag("thorough")
+@Tag("packages")
 class KubeadmIT {
     /** kubeadm refuses a loopback address. This one is reserved for documentation (RFC 5737). */
     private static final String NETWORK = "ip link set lo up; ip address add 192.0.2.1/32 dev lo\n";

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code kube-controller-manager}. A test that fails keeps the logs of its pods.
  */
 @Tag("thorough")
+@Tag("packages")
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {

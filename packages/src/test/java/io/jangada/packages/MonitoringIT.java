@@ -22,6 +22,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The alert rules and the dashboard. Needs {@code promtool}. */
 @Tag("thorough")
+@Tag("packages")
 class MonitoringIT {
     private static final Path RULES = Path.of("monitoring/rules.yaml");
     private static final Path DASHBOARD = Path.of("monitoring/dashboard.json");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each block of code in docs/moving.md. The scripts in {@code src/test/resources/moving} supply the clusters. */
 @Tag("thorough")
-@Tag("moves")
+@Tag("packages")
 class MovingPageIT {
     @Test
     void thePageMovesPlainMachinesAndAKubernetesApiServer(@TempDir Path folder) throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * disabled.
  */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AuthEtcdctlIT {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups of etcd, which Jangada checks and restores. {@link BackupIT} tests the other direction. */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set in fillAndSave().
 class BackupOfEtcdIT {

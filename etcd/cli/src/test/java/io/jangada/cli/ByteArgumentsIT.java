@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that keys and values are exactly the bytes that the shell passed, for any locale. */
 @Tag("thorough")
+@Tag("program")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux provides the arguments as bytes")
 class ByteArgumentsIT {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members whose whole configuration is in etcd's file. The file is aligned with tabs, and its token looks like a date. */
 @Tag("thorough")
+@Tag("program")
 class ConfigFileIT {
     @Test
     void threeMembersFindEachOtherInAnotherCluster(@TempDir Path folder) throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Djangada.faults=all}, the first call of each kind to each file fails with each error; otherwise a few of them do.
  */
 @Tag("thorough")
+@Tag("program")
 @Timeout(3_600)
 class DatabaseFaultsIT {
     private static final boolean ALL = "all".equals(System.getProperty("jangada.faults"));

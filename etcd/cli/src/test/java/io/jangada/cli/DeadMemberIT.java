@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the replacement of a member that is permanently lost, with etcd's own command line. */
 @Tag("thorough")
+@Tag("program")
 class DeadMemberIT {
     @Test
     void deadMemberIsReplacedByAddingTheNewOneFirst(@TempDir Path folder) throws Exception {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The routes of the demo's console, without a browser. All tests share one demo, and each undoes its harm. */
 @Tag("thorough")
+@Tag("program")
 @SuppressWarnings("NullAway.Init") // The fields are set before all tests.
 class DemoConsoleIT {
     private static final List<String> NAMES = List.of("m1", "m2", "m3");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the demo prints its endpoints, serves there, and stops its members when it ends. {@link DemoConsoleIT} tests its routes. */
 @Tag("thorough")
+@Tag("program")
 class DemoIT {
     @Test
     void servesUntilItIsStopped(@TempDir Path folder) throws Exception {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * readable.
  */
 @Tag("thorough")
+@Tag("program")
 class DeniedFilesIT {
     private static final String SERVER = "server --data-dir=data --wal-dir=log"
             + " --listen-peer-urls=http://127.0.0.1:0 --listen-client-urls=http://127.0.0.1:0"

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that find each other through another etcd, without --initial-cluster. */
 @Tag("thorough")
+@Tag("program")
 class DiscoveryIT {
     private static final String TOKEN = "6c007a14875d53d9bf0ef5a6fc0257c817f0fb83";
     private static final String REGISTRY = "/_etcd/registry/" + TOKEN + "/";

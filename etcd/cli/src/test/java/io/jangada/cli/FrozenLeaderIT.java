@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a leader that was suspended. When it resumes after another election, it must not answer reads from its old state. */
 @Tag("thorough")
+@Tag("program")
 class FrozenLeaderIT {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the JSON API and the health probes of a cluster's members, with curl. */
 @Tag("thorough")
+@Tag("program")
 class GatewayIT {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients that connect and send nothing. */
 @Tag("thorough")
+@Tag("program")
 class IdleClientsIT {
     private static final int FILES_MAX = 1_024;
 

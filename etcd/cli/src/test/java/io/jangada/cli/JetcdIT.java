@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests all parts of jetcd, etcd's client for the JVM, against three members. */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before each test.
 class JetcdIT {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests jetcd's watchers against three members, one of which is killed. */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the tests.
 class JetcdWatchIT {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member that was away while the others compacted their logs. It gets a snapshot first, and then the newer entries. */
 @Tag("thorough")
+@Tag("program")
 class LaggingMemberIT {
 
     @Test

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Djangada.scale.options=-Xmx1g} for the default heap.
  */
 @Tag("thorough")
+@Tag("program")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LargeStoreIT {
     private static final int BYTES_OF_EACH_SIZE = Scale.PRESENT.of(60_000_000, 1_000_000_000);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests changes of membership with etcd's own command line, while clients write. */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MembershipIT {
     private static final String NOT_IN_SYNC = "can only promote a learner member which is in sync with leader";

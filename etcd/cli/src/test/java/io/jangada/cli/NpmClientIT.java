@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three members with etcd3, the npm client for Node.js. Runs only if Node.js and the package are available. */
 @Tag("thorough")
+@Tag("program")
 class NpmClientIT {
     private static final String PACKAGE = "etcd3@1.1.2";
 

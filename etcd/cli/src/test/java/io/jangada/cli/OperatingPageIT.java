@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * fails if it leaves out a command of its sections, and {@link RecipesTest} fails if a section has no test.
  */
 @Tag("thorough")
+@Tag("program")
 class OperatingPageIT {
     private static final String INSTALLING = "Installing";
     private static final String STARTING = "Starting a cluster";

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
 
 /** Counts what the calls of probes and scripts load, with the distribution's launcher and the classes that the build has recorded. */
 @Tag("thorough")
+@Tag("program")
 class ProbeIT {
     /** About a tenth more than a probe loads on JDK 25. */
     private static final int CLASSES_MAX = 4_100;

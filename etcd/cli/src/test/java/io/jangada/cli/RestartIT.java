@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts what a member loads when it restarts, with the classes that the build has recorded. */
 @Tag("thorough")
+@Tag("program")
 class RestartIT {
     /** JDK 25 loads all recorded classes, and each thousand takes about 8 MiB of a member's memory. */
     private static final int CLASSES_MAX = 10_500;

@@ -10,8 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/troubleshooting.md about slow requests, and clients that are refused. */
+@Tag("program")
 class RowsOfClientsIT {
     private static final String LITTLE_MEMORY = "--max-pending-response-bytes=100000";
 

@@ -14,8 +14,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/troubleshooting.md about disks, space, and state machines that lag. */
+@Tag("program")
 class RowsOfDisksIT {
     private static final String MEGABYTE = "x".repeat(1_000_000);
     private static final String WARNS_AT_EACH_BATCH = "--warning-apply-duration=1ns";

@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/troubleshooting.md in which members are not connected. */
+@Tag("program")
 class RowsOfPeersIT {
     private static final String HERE = "127.0.0.1";
 

@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT} and {@link RowsOfDamageIT}. */
+@Tag("program")
 class RowsOfStartsIT {
     private static final String EXISTING = "--initial-cluster-state=existing";
     private static final String SIZE = "/_etcd/registry/t/_config/size";

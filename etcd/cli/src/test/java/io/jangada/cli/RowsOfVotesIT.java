@@ -18,8 +18,10 @@ import io.jangada.network.Network;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/troubleshooting.md in which there is no leader, or a member does not vote, or stops. */
+@Tag("program")
 class RowsOfVotesIT {
 
     @Row("etcdserver: no leader")

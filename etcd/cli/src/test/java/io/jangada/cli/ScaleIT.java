@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the latency that another client sees during the load. {@code -Djangada.scale=full} selects the guaranteed size.
  */
 @Tag("thorough")
+@Tag("program")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ScaleIT {
     private static final Scale SCALE = Scale.PRESENT;

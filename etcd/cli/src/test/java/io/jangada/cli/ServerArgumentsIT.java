@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests mistakes in the flags of {@code jangada server}. Exit code 1 means an invalid value, and 2 a malformed flag. */
 @Tag("thorough")
+@Tag("program")
 class ServerArgumentsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member with a large heap receives the largest requests that it admits, and a member with a small heap must survive them. */
 @Tag("thorough")
+@Tag("program")
 class SmallHeapIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // Set by JUnit.

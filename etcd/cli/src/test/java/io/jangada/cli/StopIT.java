@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member stops gracefully, in the promised time, and exits with 0. */
 @Tag("thorough")
+@Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StopIT {
     /** The promise of docs/operating.md, "Stopping a member". */

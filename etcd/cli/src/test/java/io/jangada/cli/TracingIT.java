@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real member with distributed tracing, and a collector in this test. */
 @Tag("thorough")
+@Tag("program")
 class TracingIT {
     private static final String TRACE_ID = "0123456789abcdef0123456789abcdef";
     private static final String PARENT_ID = "00000000000000aa";

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --max-wal-bytes} reaches the log of a member. */
 @Tag("thorough")
+@Tag("program")
 class WalLimitIT {
 
     /** The puts fill the first file, which has 8 MiB. By default, the member would keep it until a later snapshot. */

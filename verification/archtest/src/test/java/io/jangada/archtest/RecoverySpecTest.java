@@ -20,9 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. Only a change of the specification can change the results,
- * so the long checks are a command of their own: see CONTRIBUTING.md.
+ * so the long checks are a campaign: {@code verification/campaign tlc-guards}.
  */
 @Tag("thorough")
+@Tag("tlc")
 class RecoverySpecTest {
     private static final String HOLDS = "No error has been found";
 

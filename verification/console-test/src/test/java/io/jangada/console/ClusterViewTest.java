@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The cluster view shows the members' judgement of themselves. */
 @Tag("thorough")
+@Tag("browser")
 class ClusterViewTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>.corrupt";
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The page as a person has it, with a cluster of three members behind it. */
 @Tag("thorough")
+@Tag("browser")
 class ConsolePageTest {
     @RegisterExtension
     static final EtcdExtension ETCD = EtcdExtension

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data view in a cluster with users: for a user with few rights, and for one who has only a certificate. */
 @Tag("thorough")
+@Tag("browser")
 class DataRightsTest {
     @SuppressWarnings("NullAway.Init") // Set before all tests.
     private static TestAuthority authority;

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The data view as a person has it, with one member behind it. In keys and values, each character stands for one byte. */
 @Tag("thorough")
+@Tag("browser")
 class DataViewTest {
     private static final String POD = "k8s\0\n\t\n\2v1\22\3Pod\22\4\377\0\1\2";
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The flow view of {@code jangada demo}, while its buttons harm the members. Each test leaves the cluster whole. */
 @Tag("thorough")
+@Tag("browser")
 class FlowViewTest {
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
     private static final List<String> NAMES = List.of("client", "state machine", "network",
