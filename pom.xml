@@ -68,8 +68,8 @@
     <release.skip>false</release.skip>
     <jacoco.args/>
     <skipTests>false</skipTests>
-    <!-- Ends a unit test that hangs, and means nothing else: no test says how fast a machine is. -->
-    <test.limit>10 m</test.limit>
+    <!-- Ends a test that hangs, and means nothing else: no test says how fast a machine is. A test may have to build a release first. -->
+    <test.limit>20 m</test.limit>
     <!-- For Surefire and Failsafe. The profile thorough runs the tests that are left out here. -->
     <excludedGroups>thorough</excludedGroups>
     <!-- Each JVM takes seconds to warm up, and modules build side by side. Only the large modules, for which all others wait, start more. -->
@@ -460,6 +460,13 @@
             <!-- By itself it heeds -DskipITs alone. -->
             <skipTests>${skipTests}</skipTests>
             <argLine>@{jacoco.args} ${test.jvm}</argLine>
+            <!-- A read from a process ignores interrupts. So each test has a thread of its own, which JUnit can give up. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.timeout.default = ${test.limit}
+                junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              </configurationParameters>
+            </properties>
           </configuration>
           <executions>
             <execution>
@@ -630,7 +637,7 @@
   </build>
 
   <profiles>
-    <!-- Error Prone makes compiling four times slower. So a plain build leaves the sources of tests to the thorough part. -->
+    <!-- Error Prone makes compiling four times slower. So a build without a profile does not check the sources of tests. -->
     <profile>
       <id>plain</id>
       <activation>
@@ -658,6 +665,13 @@
         </plugins>
       </build>
     </profile>
+    <!-- Checks the sources of tests too. They get a folder of their own, or Maven would take unchecked classes for checked ones. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <test.classes>checked-test-classes</test.classes>
+      </properties>
+    </profile>
     <!-- For those who want to run the program now: nothing looks at the sources. In a folder of its own, as Maven would take
          these classes for checked ones. -->
     <profile>
@@ -682,14 +696,8 @@
     <!-- The tests that take too long for every build: those with the tag thorough, and no others. -->
     <profile>
       <id>thorough</id>
-      <modules>
-        <!-- Its browser driver has 200 MB. -->
-        <module>verification/console-test</module>
-        <module>integrations</module>
-        <module>packages</module>
-      </modules>
       <properties>
-        <!-- A folder of their own, or Maven would not compile the tests again. -->
+        <!-- The same classes as in the profile lint. -->
         <test.classes>checked-test-classes</test.classes>
         <groups>thorough</groups>
         <excludedGroups/>
@@ -715,6 +723,13 @@
       <id>integrations</id>
       <modules>
         <module>integrations</module>
+      </modules>
+    </profile>
+    <!-- Its browser driver has 200 MB. -->
+    <profile>
+      <id>browser</id>
+      <modules>
+        <module>verification/console-test</module>
       </modules>
     </profile>
     <!-- See packages/README.md. -->

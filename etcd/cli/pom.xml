@@ -261,7 +261,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forkCount}</forkCount>
-          <!-- BackupIT takes longest, and should not begin last. -->
+          <!-- The same order on every machine. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <jangada.dist>${project.build.directory}/dist</jangada.dist>

@@ -54,26 +54,19 @@
   </build>
   <profiles>
     <profile>
-      <id>thorough</id>
+      <id>browser</id>
       <dependencies>
         <dependency>
           <groupId>io.jangada</groupId><artifactId>jangada-console-test</artifactId><version>${project.version}</version><type>pom</type>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>packages</id>
+      <dependencies>
         <dependency>
           <groupId>io.jangada</groupId><artifactId>jangada-packages</artifactId><version>${project.version}</version><type>pom</type>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.jangada</groupId><artifactId>jangada-kotlin</artifactId><version>${project.version}</version><type>pom</type>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.jangada</groupId><artifactId>jangada-opentelemetry</artifactId><version>${project.version}</version><type>pom</type>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.jangada</groupId><artifactId>jangada-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>

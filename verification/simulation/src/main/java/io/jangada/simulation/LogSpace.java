@@ -79,7 +79,7 @@ final class LogSpace {
             }
         }
         if (overLive.lasts(files.bytes() > LIVE_FACTOR * liveBytes + extraBytes, files)) {
-            // Scripts recognize the known exception by the last words (README.md, "In the build").
+            // Scripts recognize the known exception by the last words (README.md, "The known exception").
             throw violation(member, files.bytes() + " bytes of files for " + liveBytes
                     + " bytes of live entries" + (hasShards ? " of many groups" : ""));
         }

@@ -1,0 +1,75 @@
+# shellcheck shell=bash disable=SC2034 # .ci/run uses these lists.
+# The suites that the gate may leave out, and the record of the last commit on which everything passed.
+
+# The tests of these suites have the suite's name as a tag. A thorough test without such a tag always runs.
+tagged_suites=(tlc program moves older-upgrades)
+# These suites have such a tag too, and a module that only the Maven profile of that name builds.
+module_suites=(packages browser)
+suites=("${tagged_suites[@]}" "${module_suites[@]}" examples)
+
+# Prints the own files of the suite $1, as patterns for git.
+own_files() {
+  local cli=etcd/cli/src/main/java/io/jangada/cli server=etcd/server/src/main/java/io/jangada/server
+  local cli_tests=etcd/cli/src/test/java/io/jangada/cli
+  case $1 in
+    tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
+    program) echo etcd/cli docs/operating.md docs/troubleshooting.md ;;
+    moves) echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" ;;
+    older-upgrades)
+      echo config/releases.txt verification/build-release "$server/apply/ApplyRules.java" \
+        "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,MixedCluster,Release}.java
+      ;;
+    packages) echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/{kubeadm,moving}.md ;;
+    browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;
+    examples) echo examples integrations library/bom pom.xml .ci/examples ;;
+  esac
+}
+
+recorded_commit() { grep -sv '^#' .ci/passed || true; }
+
+# Prints why the suite $1 must run. Prints nothing if the gate may leave it out.
+reason_to_run() {
+  local commit files changed
+  commit=$(recorded_commit)
+  if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+    echo ".ci/passed names no commit of this clone"
+    return
+  fi
+  read -ra files < <(own_files "$1")
+  if ! changed=$(git diff --name-only "$commit" -- "${files[@]}" && git ls-files --others --exclude-standard -- "${files[@]}"); then
+    echo "git cannot list the changes"
+  elif [ -n "$changed" ]; then
+    echo "${changed%%$'\n'*} has changed since ${commit:0:8}"
+  fi
+}
+
+# Prints the commit that the working tree holds. Prints nothing if the tree has other changes than the record.
+clean_commit() {
+  [ -n "$(git status --porcelain -- . ':!.ci/passed')" ] || git rev-parse HEAD
+}
+
+# Forgets that the parts $@ have passed on this commit, since they may fail now.
+begin_record() {
+  local part
+  tested_commit=$(clean_commit)
+  for part in "$@"; do
+    rm -f "target/gate/passed/$tested_commit/$part"
+  done
+}
+
+# Notes that the parts $@ have passed, unless the tree has changed meanwhile.
+record() {
+  [ -n "$tested_commit" ] && [ "$tested_commit" = "$(clean_commit)" ] || return 0
+  mkdir -p "target/gate/passed/$tested_commit"
+  (cd "target/gate/passed/$tested_commit" && touch "$@")
+}
+
+# Writes .ci/passed if all parts $@ have passed on this commit, in one run or in several.
+end_record() {
+  local part
+  for part in "$@"; do
+    [ -n "$tested_commit" ] && [ -e "target/gate/passed/$tested_commit/$part" ] || return 0
+  done
+  printf '# The last commit on which all parts of .ci/run passed. The gate writes this file.\n%s\n' "$tested_commit" >.ci/passed
+  echo "run: all parts have passed on ${tested_commit:0:8}; commit .ci/passed"
+}
