@@ -189,20 +189,20 @@ final class KnownDefectsTest {
     @DisplayName("each refusal has a reason, and the leader as far as known")
     void refusalsHaveReasons() {
         TestNode follower = TestNode.of(1, options -> options.forwardProposals(false), 1, 2, 3);
-        assertThat(follower.propose("x"))
+        assertThat(follower.tryPropose("x"))
                 .isEqualTo(new ProposeOutcome.Dropped(DropReason.NO_LEADER, 0));
         assertThat(follower.raft.role().readIndex(1, READ))
                 .isEqualTo(new ReadOutcome.Dropped(DropReason.NO_LEADER, 0));
         assertThat(follower.raft.transferRequests().begin(2))
                 .isEqualTo(new TransferOutcome.Dropped(DropReason.NO_LEADER, 0));
         follower.raft.step(new Message.Heartbeat(2, 1, 1, 0, 0));
-        assertThat(follower.propose("x"))
+        assertThat(follower.tryPropose("x"))
                 .isEqualTo(new ProposeOutcome.Dropped(DropReason.FORWARDING_DISABLED, 2));
 
         TestNode leader = TestNode.of(1, options -> options.maxUncommittedBytes(3), 1, 2)
                 .leader();
         leader.propose("abc");
-        assertThat(leader.propose("d"))
+        assertThat(leader.tryPropose("d"))
                 .isEqualTo(new ProposeOutcome.Dropped(DropReason.UNCOMMITTED_LIMIT, 1));
         var broken = Entry.proposed(EntryType.CONF_CHANGE_V2, Bytes.wrap(new byte[]{1}));
         assertThat(leader.raft.step(new Message.Propose(2, 1, List.of(broken))))

@@ -76,7 +76,7 @@ final class LeaderTransferTest {
         TestNetwork network = ledByOne(false);
         network.isolate(3);
         transfer(network, 1, 3);
-        assertThat(network.propose(1, "x"))
+        assertThat(network.tryPropose(1, "x"))
                 .isEqualTo(new ProposeOutcome.Dropped(DropReason.TRANSFER_IN_PROGRESS, 1));
         assertThat(network.raft(1).log().lastIndex()).isEqualTo(1);
     }

@@ -109,7 +109,7 @@ final class LeaseSimulationTest {
             member.nextTick = now + TICK / member.rate;
         }
         if (random.nextInt(20) == 0) {
-            node.propose("x");
+            var ignored = node.tryPropose("x");
         }
         if (random.nextInt(400) == 0) {
             node.raft.transferRequests().begin(1 + random.nextInt(3));

@@ -36,7 +36,7 @@ class MembershipReactionTest {
         assertThat(leader.raft.term()).isEqualTo(1);
         assertThat(leader.messages(Message.AppendRequest.class)).isEmpty();
         if (role == RoleName.LEADER && type == ConfChangeType.REMOVE_NODE) {
-            assertThat(leader.propose("data"))
+            assertThat(leader.tryPropose("data"))
                     .isEqualTo(new ProposeOutcome.Dropped(DropReason.NOT_A_MEMBER, 1));
         }
     }

@@ -47,7 +47,7 @@ final class MembershipTest {
         TestNode leader = TestNode.of(1, options -> options.maxUncommittedBytes(3), 1, 2).leader();
         leader.propose("abc");
         var change = TestNode.change(ConfChangeType.ADD_NODE, 3);
-        assertThat(leader.propose(change))
+        assertThat(leader.tryPropose(change))
                 .isEqualTo(new ProposeOutcome.Dropped(DropReason.UNCOMMITTED_LIMIT, 1));
         leader.messages();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 2));

@@ -69,10 +69,10 @@ final class ReplicationTest {
                 options -> options.maxUncommittedBytes(1024 * 8).maxInflightMessages(2048), 1, 2, 3)
                 .leader();
         for (int i = 0; i < 1024; i++) {
-            assertThat(leader.propose("testdata")).isInstanceOf(ProposeOutcome.Appended.class);
+            assertThat(leader.tryPropose("testdata")).isInstanceOf(ProposeOutcome.Appended.class);
         }
         var refused = new ProposeOutcome.Dropped(DropReason.UNCOMMITTED_LIMIT, 1);
-        assertThat(leader.propose("testdata")).isEqualTo(refused);
+        assertThat(leader.tryPropose("testdata")).isEqualTo(refused);
         commitAndApply(leader);
         assertThat(uncommittedBytes(leader)).isZero();
 
@@ -80,8 +80,8 @@ final class ReplicationTest {
                 Entry.proposed(EntryType.NORMAL, Bytes.utf8("testdata")));
         assertThat(leader.raft.propose(new Message.Propose(1, 1, many)))
                 .isInstanceOf(ProposeOutcome.Appended.class);
-        assertThat(leader.propose("testdata")).isEqualTo(refused);
-        assertThat(leader.propose("")).isInstanceOf(ProposeOutcome.Appended.class);
+        assertThat(leader.tryPropose("testdata")).isEqualTo(refused);
+        assertThat(leader.tryPropose("")).isInstanceOf(ProposeOutcome.Appended.class);
         commitAndApply(leader);
         assertThat(uncommittedBytes(leader)).isZero();
     }
@@ -145,7 +145,8 @@ final class ReplicationTest {
             network.silence(Long.parseLong(id));
         }
         network.campaign(1);
-        assertThat(network.propose(1, "x") instanceof ProposeOutcome.Appended).isEqualTo(succeeds);
+        assertThat(network.tryPropose(1, "x") instanceof ProposeOutcome.Appended)
+                .isEqualTo(succeeds);
         for (long id = 1; id <= size; id++) {
             if (!silenced.contains(id)) {
                 assertThat(network.node(id).log()).extracting(entry -> entry.data().toUtf8())
@@ -185,7 +186,7 @@ final class ReplicationTest {
     void followerForwardsAProposalToTheLeader() {
         TestNetwork network = TestNetwork.of(3).silence(3);
         network.campaign(1);
-        assertThat(network.propose(2, "x")).isEqualTo(new ProposeOutcome.Forwarded(1));
+        assertThat(network.tryPropose(2, "x")).isEqualTo(new ProposeOutcome.Forwarded(1));
         assertThat(network.node(1).committed()).isEqualTo(2);
         assertThat(network.node(2).logTerms()).containsExactly(1L, 1L);
     }

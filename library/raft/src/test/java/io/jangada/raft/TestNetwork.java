@@ -89,8 +89,13 @@ final class TestNetwork {
         pump();
     }
 
-    ProposeOutcome propose(long id, String data) {
-        ProposeOutcome outcome = node(id).propose(data);
+    void propose(long id, String data) {
+        node(id).propose(data);
+        pump();
+    }
+
+    ProposeOutcome tryPropose(long id, String data) {
+        ProposeOutcome outcome = node(id).tryPropose(data);
         pump();
         return outcome;
     }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -109,12 +111,21 @@ final class TestNode {
         }
     }
 
-    ProposeOutcome propose(String data) {
+    /** Fails if the node drops the proposal. A test that expects no reaction to it would otherwise pass. */
+    void propose(String data) {
+        assertThat(tryPropose(data)).isNotInstanceOf(ProposeOutcome.Dropped.class);
+    }
+
+    void propose(ConfChange change) {
+        assertThat(tryPropose(change)).isNotInstanceOf(ProposeOutcome.Dropped.class);
+    }
+
+    ProposeOutcome tryPropose(String data) {
         return raft.propose(new Message.Propose(id(), id(),
                 List.of(Entry.proposed(EntryType.NORMAL, Bytes.utf8(data)))));
     }
 
-    ProposeOutcome propose(ConfChange change) {
+    ProposeOutcome tryPropose(ConfChange change) {
         return raft.propose(new Message.Propose(id(), id(), List.of(
                 Entry.proposed(change.entryType(), ConfChangeCodec.encode(change)))));
     }

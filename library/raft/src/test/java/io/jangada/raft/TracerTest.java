@@ -153,9 +153,9 @@ class TracerTest {
         TestNode node = node(options -> options.maxUncommittedBytes(8).forwardProposals(false),
                 1, 2, 3);
         record.take();
-        node.propose("data");
+        assertThat(node.tryPropose("data")).isInstanceOf(ProposeOutcome.Dropped.class);
         node.follower(1, 2);
-        node.propose("data");
+        assertThat(node.tryPropose("data")).isInstanceOf(ProposeOutcome.Dropped.class);
         heard("proposalDropped NO_LEADER 0 0",
                 "becameFollower 1",
                 "proposalDropped FORWARDING_DISABLED 2 1");
@@ -163,7 +163,7 @@ class TracerTest {
         record.take();
         node.propose(TestNode.change(ConfChangeType.ADD_NODE, 4));
         node.propose(TestNode.change(ConfChangeType.REMOVE_NODE, 4));
-        node.propose("data data");
+        assertThat(node.tryPropose("data data")).isInstanceOf(ProposeOutcome.Dropped.class);
         heard("confChangeRefused V1 voters=(1 2 3) Pending[index=2, applied=0]",
                 "uncommittedLimitReached");
     }
@@ -267,7 +267,7 @@ class TracerTest {
         for (long target : new long[]{1, 2, 2, 3, 4, 9}) {
             node.raft.role().transferTo(target);
         }
-        node.propose("data");
+        assertThat(node.tryPropose("data")).isInstanceOf(ProposeOutcome.Dropped.class);
         heard("transferToSelfIgnored",
                 "transferStarted 2 1",
                 "transferRepeated 2 1",
