@@ -6,18 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.network.FreePorts;
+import io.jangada.network.LoggedProcess;
+import io.jangada.network.MemberUrls;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.backup.SnapshotFile;
-import io.jangada.server.backup.internal.EtcdProgram.Place;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerFlags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -109,7 +112,7 @@ class KilledEtcdTest {
         private final Path killed;
         private final Path copy;
         private final SplittableRandom random;
-        private final List<Place> places = new ArrayList<>();
+        private final List<MemberUrls> places = new ArrayList<>();
 
         Run(long seed, Path folder) {
             this.seed = seed;
@@ -121,12 +124,11 @@ class KilledEtcdTest {
         @Override
         public List<Directory> call() throws Exception {
             for (int i = 0; i < (seed % 10 == 9 ? 3 : 1); i++) {
-                List<Integer> ports = FreePorts.reserve(2);
-                places.add(new Place("m" + i, ports.get(0), ports.get(1)));
+                places.add(MemberUrls.free("m" + i));
             }
             runAndKill();
             List<Directory> directories = new ArrayList<>();
-            for (Place place : places) {
+            for (MemberUrls place : places) {
                 directories.add(new Directory(lag(place), entriesOnlyInTheLog(place)));
             }
             copy(killed, copy);
@@ -138,29 +140,51 @@ class KilledEtcdTest {
             return directories;
         }
 
-        private Lag lag(Place place) {
+        private Lag lag(MemberUrls place) {
             List<Lag> all = List.of(Lag.values());
             return all.get(Math.floorMod(seed + places.indexOf(place), all.size()));
         }
 
-        private Path database(Place place) {
+        private static int clientPort(MemberUrls place) {
+            return URI.create(place.clientUrl()).getPort();
+        }
+
+        private Path database(MemberUrls place) {
             return killed.resolve(place.name()).resolve("member/snap/db");
         }
 
+        /** Both programs run a member with the same flags. */
+        private List<String> flags(MemberUrls place, Path data) {
+            boolean isAlone = places.size() == 1;
+            List<String> flags = place.flags(data.resolve(place.name()), places);
+            flags.addAll(List.of("--heartbeat-interval=" + (isAlone ? 10 : 30),
+                    "--election-timeout=" + (isAlone ? 100 : 300), "--bcrypt-cost=4",
+                    "--max-learners=2"));
+            return flags;
+        }
+
+        private LoggedProcess etcd(MemberUrls place, Path data, List<String> more)
+                throws IOException {
+            List<String> flags = flags(place, data);
+            flags.addAll(more);
+            return new LoggedProcess(Files.createDirectories(data).resolve(place.name() + ".log"))
+                    .start(List.of(ETCD), flags);
+        }
+
         private void runAndKill() throws Exception {
-            List<EtcdProgram> programs = new ArrayList<>();
+            List<LoggedProcess> programs = new ArrayList<>();
             Map<Path, byte[]> stalled = new HashMap<>();
             AtomicBoolean isKilled = new AtomicBoolean();
             try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
                 try {
-                    for (Place place : places) {
-                        programs.add(new EtcdProgram(ETCD, place.flags(killed, places),
+                    for (MemberUrls place : places) {
+                        programs.add(etcd(place, killed,
                                 lag(place) == Lag.USUAL
                                         ? List.of()
                                         : List.of("--backend-batch-interval=1h")));
                     }
-                    for (Place place : places) {
-                        programs.get(places.indexOf(place)).ready().get(1, TimeUnit.MINUTES);
+                    for (MemberUrls place : places) {
+                        programs.get(places.indexOf(place)).awaitReady();
                         if (lag(place) == Lag.STALLED) {
                             stalled.put(database(place), Files.readAllBytes(database(place)));
                         }
@@ -168,7 +192,7 @@ class KilledEtcdTest {
                     addRoot();
                     sendRequests(clients, isKilled);
                 } finally {
-                    programs.forEach(EtcdProgram::close);
+                    programs.forEach(LoggedProcess::close);
                     isKilled.set(true);
                 }
             }
@@ -178,7 +202,7 @@ class KilledEtcdTest {
         }
 
         private void addRoot() {
-            try (Client client = new Client(places.getFirst().clientPort())) {
+            try (Client client = new Client(clientPort(places.getFirst()))) {
                 var ignored = List.of(
                         client.auth().userAdd(AuthUserAddRequest.newBuilder().setName(Client.ROOT)
                                 .setPassword(Client.ROOT).build()),
@@ -197,7 +221,7 @@ class KilledEtcdTest {
             List<String> urls = FreePorts.reserve(CLIENTS + 3).stream()
                     .map(port -> "http://127.0.0.1:" + port).toList();
             for (int i = 0; i < CLIENTS; i++) {
-                int port = places.get(i % places.size()).clientPort();
+                int port = clientPort(places.get(i % places.size()));
                 String ownUrl = urls.get(i);
                 SplittableRandom own = random.split();
                 clients.execute(() -> {
@@ -215,7 +239,7 @@ class KilledEtcdTest {
             assertThat(left.await(5, TimeUnit.MINUTES)).as("etcd answers").isTrue();
         }
 
-        private int entriesOnlyInTheLog(Place place) throws IOException {
+        private int entriesOnlyInTheLog(MemberUrls place) throws IOException {
             try (SnapshotFile database = SnapshotFile.open(database(place))) {
                 return EtcdLog.read(killed.resolve(place.name()).resolve("member/wal"),
                         database.cluster().applied().index()).entries().size();
@@ -223,21 +247,23 @@ class KilledEtcdTest {
         }
 
         /** A member that runs. */
-        private record Started(Future<?> ready, Runnable stop) {}
+        private record Started(Runnable awaitReady, Runnable stop) {}
 
         private interface Starter {
-            Started start(Place place) throws Exception;
+            Started start(MemberUrls place) throws Exception;
         }
 
-        private Started startEtcd(Place place) throws IOException {
-            EtcdProgram etcd = new EtcdProgram(ETCD, place.flags(copy, places), List.of());
-            return new Started(etcd.ready(), etcd::close);
+        private Started startEtcd(MemberUrls place) throws IOException {
+            LoggedProcess etcd = etcd(place, copy, List.of());
+            return new Started(etcd::awaitReady, etcd::close);
         }
 
-        private Started startJangada(Place place) throws Exception {
+        private Started startJangada(MemberUrls place) throws Exception {
             EtcdServer server = EtcdServer.start(ServerFlags.config(
-                    FlagValues.of(FlagArguments.parse(place.flags(killed, places)), Map.of())));
-            return new Started(server.ready(), server::close);
+                    FlagValues.of(FlagArguments.parse(flags(place, killed)), Map.of())));
+            return new Started(
+                    () -> assertThat(server.ready()).succeedsWithin(Duration.ofMinutes(4)),
+                    server::close);
         }
 
         /* The election decides which uncommitted entries survive. Of two members, the one with the longer log wins in both programs. So
@@ -246,15 +272,15 @@ class KilledEtcdTest {
             List<Started> members = new ArrayList<>();
             List<Client> clients = new ArrayList<>();
             try {
-                for (Place place : places) {
+                for (MemberUrls place : places) {
                     members.add(starter.start(place));
                     if (members.size() > places.size() / 2) {
                         for (Started member : members) {
-                            member.ready().get(1, TimeUnit.MINUTES);
+                            member.awaitReady().run();
                         }
                     }
                 }
-                places.forEach(place -> clients.add(new Client(place.clientPort())));
+                places.forEach(place -> clients.add(new Client(clientPort(place))));
                 return Holdings.of(clients);
             } finally {
                 clients.forEach(Client::close);
