@@ -48,7 +48,8 @@ class NewClusterIT {
         MixedCluster.run(folder, earlier, List.of(MixedCluster.Heap.DEFAULT),
                 List.of(LargeRequests.ADMIT_COMPARES), cluster -> {
                     MemberProcess single = cluster.members().getFirst();
-                    new LargeRequests(cluster).repeatedCompares(single);
+                    assertThat(new LargeRequests(cluster).repeatedCompares(single))
+                            .as("only version 1 carries it out").isEqualTo(earlier.version() == 1);
                     cluster.kill(single);
                     single.environment(FORCE, "true");
                     cluster.start(single, Release.THIS_BUILD);

@@ -26,7 +26,7 @@ final class Transcript {
                     + "|DBSizeInUse)\" ?: ?)\\d+");
     /** The remaining time of leases that last ten minutes. A member that was stalled adds time to them. */
     private static final Pattern LEFT = Pattern
-            .compile("(remaining\\(|keepalived with TTL\\(|\"ttl\":|\"TTL\" ?: ?)[3-6]\\d\\d");
+            .compile("(remaining\\(|keepalived with TTL\\(|\"ttl\":|\"TTL\" ?: ?)[56]\\d\\d");
     private static final Pattern ROW = Pattern.compile(
             "[0-9.]+ [kM]?B, [0-9.]+ [kM]?B, \\d+%(, .*?, (?:true|false), (?:true|false), \\d+), \\d+, \\d+,");
 
