@@ -16,10 +16,14 @@ own_files() {
     program) echo etcd/cli docs/operating.md docs/troubleshooting.md ;;
     moves) echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" ;;
     older-upgrades)
-      echo config/releases.txt verification/build-release "$server/apply/ApplyRules.java" \
-        "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,MixedCluster,Release}.java
+      echo config/releases.txt verification/build-release docs/operating.md "$server/apply/ApplyRules.java" \
+        "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \
+        "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
-    packages) echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/{kubeadm,moving}.md ;;
+    packages)
+      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/{kubeadm,moving}.md \
+        verification/build-release
+      ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;
     examples) echo examples integrations library/bom pom.xml .ci/examples ;;
   esac
