@@ -118,6 +118,7 @@ final class MessageChecks {
     }
 
     private void append(Message.AppendRequest append) {
+        rejects.sent(append);
         logs.sent(append, view.status(append.from()).map(RaftStatus::applied)
                 .orElse(Long.MAX_VALUE));
         if (append.previous().term() == append.term()) {

@@ -19,40 +19,45 @@ final class RepeatedRejects {
      */
     private static final int COUNT_MAX = 100;
 
-    private record Denial(long from, long to, long term, long index, EntryId hint) {}
+    private record Append(long leader, long follower, long term, long previousIndex) {}
 
-    private record Row(long sinceNanos, long lastNanos, int count) {
-        /* Rejects that waited for a slow disk leave at the same time, and count as one. */
-        Row and(Row one, long windowNanos) {
-            if (one.sinceNanos - sinceNanos >= windowNanos) {
-                return one;
-            }
-            return one.lastNanos == lastNanos
-                    ? this
-                    : new Row(sinceNanos, one.lastNanos, count + 1);
-        }
-    }
+    private record Row(EntryId hint, long sinceNanos, int count, boolean isRepeated) {}
 
     private final Clock clock;
     private final long windowNanos;
-    private final Map<Denial, Row> rows = new HashMap<>();
+    private final Map<Append, Row> rows = new HashMap<>();
 
     RepeatedRejects(Scenario scenario, Clock clock) {
         this.clock = clock;
         windowNanos = scenario.electionTimeout().toNanos();
     }
 
-    /** Counts {@code reject}, and throws if the member has repeated it too often. */
+    /** Notes that the leader repeats {@code append}, if the follower has refused it before. */
+    void sent(Message.AppendRequest append) {
+        rows.computeIfPresent(
+                new Append(append.from(), append.to(), append.term(), append.previous().index()),
+                (refused, row) -> new Row(row.hint, row.sinceNanos, row.count, true));
+    }
+
+    /**
+     * Counts {@code reject}, and throws if the member has repeated it too often. It counts only if the leader has repeated the append since
+     * the last reject. A member that stood still, or waited for its disk, refuses many appends at once that the leader sent far apart.
+     */
     void sent(Message.AppendReject reject) {
-        var denial = new Denial(reject.from(), reject.to(), reject.term(), reject.index(),
-                reject.hint());
+        var refused = new Append(reject.to(), reject.from(), reject.term(), reject.index());
         long nanos = clock.nanos();
-        Row now = rows.merge(denial, new Row(nanos, nanos, 1),
-                (before, one) -> before.and(one, windowNanos));
-        if (now.count() > COUNT_MAX) {
+        Row row = rows.get(refused);
+        if (row == null || !row.hint.equals(reject.hint())
+                || nanos - row.sinceNanos >= windowNanos) {
+            rows.put(refused, new Row(reject.hint(), nanos, 1, false));
+            return;
+        }
+        int count = row.isRepeated ? row.count + 1 : row.count;
+        rows.put(refused, new Row(row.hint, row.sinceNanos, count, false));
+        if (count > COUNT_MAX) {
             throw new Violation("a refused append is not repeated at once",
-                    "member " + reject.from() + " refuses the same for the " + now.count()
-                            + "th time within " + (nanos - now.sinceNanos()) / 1e9 + " s: "
+                    "member " + reject.from() + " refuses the same for the " + count
+                            + "th time within " + (nanos - row.sinceNanos) / 1e9 + " s: "
                             + reject);
         }
     }

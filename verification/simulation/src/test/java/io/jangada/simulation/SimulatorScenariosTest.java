@@ -21,6 +21,8 @@ import io.jangada.api.membership.Attributes;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -351,5 +354,25 @@ class SimulatorScenariosTest {
             nemesis.lose(Fault.WIPE, Seat::wipe, second::equals);
             assertThat(second.isRecovering()).as("a loss afterwards").isTrue();
         });
+    }
+
+    /**
+     * A follower is suspended, and the leader probes it once for each heartbeat. When the follower wakes up, it refuses all these appends
+     * within a millisecond. The simulator must not blame the leader for that, but only for repeating the append after each refusal.
+     */
+    @Test
+    void blamesNoLeaderForTheRefusalsOfAFollowerThatWakesUp() {
+        RepeatedRejects rejects = new RepeatedRejects(Scenario.of(SEED, Set.of(), Duration.ZERO),
+                new VirtualEventLoops().clock());
+        var probe = new Message.AppendRequest(3, 1, 7, new EntryId(7, 20), List.of(), 20);
+        var refusal = new Message.AppendReject(1, 3, 7, 20, new EntryId(6, 18));
+
+        IntStream.range(0, 150).forEach(ignored -> rejects.sent(probe));
+        IntStream.range(0, 150).forEach(ignored -> rejects.sent(refusal));
+
+        assertThatThrownBy(() -> IntStream.range(0, 150).forEach(ignored -> {
+            rejects.sent(probe);
+            rejects.sent(refusal);
+        })).hasMessageContaining("a refused append is not repeated at once");
     }
 }
