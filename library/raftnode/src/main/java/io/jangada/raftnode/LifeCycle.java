@@ -12,6 +12,7 @@ import io.jangada.raftnode.group.ConfigChecks;
 import io.jangada.raftnode.host.HostParts;
 import io.jangada.raftnode.liveness.Liveness;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.membership.Generations;
 import io.jangada.raftnode.placement.Placement;
 import io.jangada.wal.SnapshotMark;
@@ -196,7 +197,8 @@ final class LifeCycle {
                         "group " + group + " has begun on this host: call"
                                 + " start to continue it, or use an empty directory");
             }
-            SnapshotMark first = new NewGroup(config, machine, parts).firstSnapshot(export);
+            SnapshotMark first = new NewGroup(config, new GuardedMachine<>(machine), parts)
+                    .firstSnapshot(export);
             data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
             return launch(config, machine);
         });

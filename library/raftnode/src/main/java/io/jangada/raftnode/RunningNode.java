@@ -232,8 +232,10 @@ final class RunningNode<R> {
             GroupRecovery.LogWriter marks,
             Introductions introductions, Liveness liveness) throws IOException {
         GroupPeers peers = new GroupPeers(config, host.peers(), host.nodeLoop(), host.fileWork());
-        Snapshots snapshots = new Snapshots(config, host, peers, machine);
-        GroupRecovery.Recovered recovered = new GroupRecovery(config, machine, host,
+        // An observer or a state machine may start a group, so this may be a shared thread.
+        StateMachine<R> guarded = new GuardedMachine<>(machine);
+        Snapshots snapshots = new Snapshots(config, host, peers, guarded);
+        GroupRecovery.Recovered recovered = new GroupRecovery(config, guarded, host,
                 marks).recover(snapshots);
         RunningNode<R> started = new RunningNode<>(config, host, machine, recovered, snapshots,
                 peers, introductions, liveness);

@@ -6,6 +6,7 @@ import static io.jangada.simulation.ScriptedWorld.apply;
 import static io.jangada.simulation.ScriptedWorld.await;
 import static io.jangada.simulation.ScriptedWorld.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
@@ -19,6 +20,8 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.server.apply.ApplyResult;
+import io.jangada.wal.disk.DiskError;
+import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -331,5 +334,28 @@ class MemberScenariosTest {
         cluster.runSeconds(1);
 
         assertThat(failures).singleElement().isInstanceOf(IOException.class);
+    }
+
+    /**
+     * One of a host's own threads starts a group, as it does for an observer. The state machine loads its snapshot, and leaves the interrupt
+     * flag set. The host must clear that flag, or the thread's next call to a file would close the file.
+     */
+    @Test
+    void startOnASharedThreadClearsTheFlagOfTheStateMachine() throws IOException {
+        cluster.bootstrap(1);
+        cluster.elect(1);
+        cluster.write(1, "in the snapshot");
+        cluster.await("a snapshot", cluster.node(1).takeSnapshot()::isDone);
+        cluster.afterLoad(() -> Thread.currentThread().interrupt());
+        MemoryDisk disk = cluster.disk(1).afterCrash();
+        disk.faults((call, path) -> Thread.currentThread().isInterrupted()
+                ? Optional.of(new DiskFault(DiskError.EBADF, DiskFault.Done.NOTHING))
+                : Optional.empty());
+
+        Throwable failure = SharedThread
+                .call(() -> catchThrowable(() -> cluster.restartOn(1, disk)));
+
+        assertThat(failure).isNull();
+        assertThat(cluster.applied(1)).containsExactly("in the snapshot");
     }
 }

@@ -60,6 +60,7 @@ final class ScriptedCluster {
     private Predicate<Parcel> dropped = parcel -> false;
     private Consumer<Message> listener = message -> {};
     private Predicate<Parcel> delayed = parcel -> false;
+    private Runnable afterLoad = () -> {};
     private Set<Long> candidates = Set.of();
 
     /** Starts a new group whose voters are 1 to {@code count}. */
@@ -103,6 +104,11 @@ final class ScriptedCluster {
     void kill(long id) {
         running(id).loops().end();
         running(id).host().network().close();
+    }
+
+    /** Runs {@code action} at the end of each later load of a snapshot. */
+    void afterLoad(Runnable action) {
+        afterLoad = action;
     }
 
     /** Lets only these members campaign. */
@@ -230,7 +236,7 @@ final class ScriptedCluster {
     }
 
     /** A state with one line for each command. */
-    private static final class Text implements MemoryState<String> {
+    private final class Text implements MemoryState<String> {
         private String lines = "";
 
         @Override
@@ -247,6 +253,7 @@ final class ScriptedCluster {
         @Override
         public void load(Bytes saved) {
             lines = saved.toUtf8();
+            afterLoad.run();
         }
     }
 }

@@ -24,26 +24,40 @@ import java.util.List;
  */
 public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine<R> {
 
-    // Only the thread that starts the group calls the next four methods. Its interrupt flag
-    // belongs to the application.
     @Override
     public boolean isPersistent() {
-        return machine.isPersistent();
+        try {
+            return machine.isPersistent();
+        } finally {
+            Interrupts.clear();
+        }
     }
 
     @Override
     public boolean hasFileSnapshots() {
-        return machine.hasFileSnapshots();
+        try {
+            return machine.hasFileSnapshots();
+        } finally {
+            Interrupts.clear();
+        }
     }
 
     @Override
     public AppliedState recover() throws IOException {
-        return machine.recover();
+        try {
+            return machine.recover();
+        } finally {
+            Interrupts.clear();
+        }
     }
 
     @Override
     public void initialize(AppliedState first) throws IOException {
-        machine.initialize(first);
+        try {
+            machine.initialize(first);
+        } finally {
+            Interrupts.clear();
+        }
     }
 
     @Override
