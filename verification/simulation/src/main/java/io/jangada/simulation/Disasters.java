@@ -8,6 +8,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.Members;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.internal.directory.Origin;
@@ -179,8 +180,8 @@ final class Disasters {
         long id = survivor.id();
         Seat seat = world.sit(id, GroupStart.NEW, List.of(new Member(id, List.of())));
         survivor.force(seat, world, chance);
-        world.memory().choose(id);
         try (ReadView view = whole.view()) {
+            Members.find(view, id).ifPresent(listed -> world.memory().choose(id));
             world.memory().raised(0, Applier.version(view));
             if (Applier.version(view) == Seat.NEXT_VERSION) {
                 seat.upgrade();

@@ -53,7 +53,8 @@ final class MemoryLimits {
 
     /**
      * Decides at random whether {@code member} gets a low limit. The member must be in the state's
-     * member list, now or later.
+     * member list, now or later, since the state ignores the limits of others. The server lists every member. The simulator also adds
+     * members with the library's {@code addVoter} and {@code replace}, which do not list them.
      */
     void choose(long member) {
         if (isScarce && chance.once(2)) {

@@ -19,16 +19,20 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.VersionRaise;
 import io.jangada.api.membership.Attributes;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
+import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.apply.Members;
+import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.error.EtcdError;
 import io.jangada.wal.disk.DiskError;
@@ -331,6 +335,40 @@ class SimulatorScenariosTest {
                     new Disasters.Plan(survivor, Disasters.Way.FORCE, RevisionBump.NONE)).world();
 
             assertThat(Contents.of(forced.leader().orElseThrow().store()).revision()).isEqualTo(2);
+        });
+    }
+
+    /**
+     * Member 2 joins by the library's {@code addVoter}, so the state does not list it, and ignores the limit that it publishes. Then it is
+     * forced. The simulator must not give it less memory than the state allows for an entry. A quarter of the forced members get a low
+     * limit, so the script forces the same directory many times.
+     */
+    @Test
+    void forcedMemberHasTheMemoryThatItsStateAllows() {
+        run(1, world -> {
+            start(world, 1);
+            await(world, "member 1 leads", () -> world.leader().isPresent());
+            Member added = new Member(2, List.of());
+            world.start(world.sit(2, GroupStart.JOIN, List.of(new Member(1, List.of()), added)));
+            CompletableFuture<ChangeResult> change = world.leader().orElseThrow().node()
+                    .membership().addVoter(added, Duration.ofSeconds(10));
+            await(world, "the change ends", change::isDone);
+            assertThat(change.join()).isInstanceOf(ChangeResult.Done.class);
+            Disasters.Plan plan = new Disasters.Plan(
+                    Survivor.of(world.seat(2), world.scenario()).orElseThrow(), Disasters.Way.FORCE,
+                    RevisionBump.NONE);
+            Disasters disasters = new Disasters(world.scenario());
+
+            World forced = world;
+            for (int i = 0; i < 30; i++) {
+                forced = disasters.successor(forced, plan).world();
+                forced.runUntil(() -> false, Duration.ofSeconds(3));
+
+                try (ReadView view = forced.leader().orElseThrow().store().view()) {
+                    assertThat(forced.memory().bytes(2))
+                            .isGreaterThanOrEqualTo(EntryMemory.ofSmallest(Members.all(view)));
+                }
+            }
         });
     }
 
