@@ -147,7 +147,7 @@ final class MixedCluster {
     /** Stops {@code member} with SIGTERM. */
     void stop(MemberProcess member) throws InterruptedException {
         expectEnd("stop", member);
-        member.stop();
+        assertThat(member.stop()).as("the exit code of %s", name(member)).isZero();
     }
 
     /** Stops {@code member} with SIGKILL. */

@@ -186,8 +186,9 @@ class RowsOfDisksIT {
                 releases.get(1).launcher())) {
             member.launcher(launcher);
             cluster.start();
-            Scene.run("--endpoints=" + member.clientEndpoint(), "--command-timeout=60s", "put",
-                    "key", "value");
+            Program.Result put = Scene.run("--endpoints=" + member.clientEndpoint(),
+                    "--command-timeout=60s", "put", "key", "value");
+            assertThat(put.exitCode()).as(put.output()).isZero();
             member.kill();
         }
 
