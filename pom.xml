@@ -80,7 +80,8 @@
          Linux knows that option. -->
     <jvm.shortLived>-XX:VMOptionsFile=${root.dir}/config/short-lived.jvm</jvm.shortLived>
     <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
-    <test.jvm.optimized>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4</test.jvm.optimized>
+    <!-- Inlines as little as the server does. With its default limits, the second compiler takes as long as the tests themselves. -->
+    <test.jvm.optimized>-ea "${jvm.shortLived}" -XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500</test.jvm.optimized>
     <!-- For modules whose thorough tests compute for minutes. -->
     <test.jvm.computing>-ea "${jvm.shortLived}"</test.jvm.computing>
 
