@@ -580,8 +580,9 @@
             </configuration>
           </execution>
         </executions>
+        <!-- On a JDK 21 or later, Maven compiles all modules in its own JVM, which warms up only once. On an older one, it starts a
+             compiler for each. -->
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -591,22 +592,11 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
-            <arg>-J${jvm.shortLived}</arg>
-            <!-- Each module's compiler would verify the thousands of classes of Error Prone again. -->
-            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
-            <arg>-J-XX:-BytecodeVerificationRemote</arg>
+            <!-- Such a compiler gets Maven's own options, which open javac to Error Prone. Each module loads the thousands of classes
+                 of Error Prone again, so the options also make room for them, and skip their verification. -->
+            <arg>-J-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</arg>
             <arg>-J-Xms600m</arg>
             <arg>-J-Xmn400m</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>

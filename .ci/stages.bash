@@ -20,11 +20,13 @@ stage() {
   [ "$status" -eq 0 ] || exit 1
 }
 
-# Runs Maven. If it fails, prints the causes, and the last lines that each failed test class has logged.
+# Runs Maven on a JDK 21 or later, where it need not start a compiler for each module. If it fails, prints the causes, and the last lines
+# that each failed test class has logged.
 maven() {
-  local report begun=${output%/*}/begun
+  local jdk report begun=${output%/*}/begun
+  jdk=$(home=$PWD && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home") || return
   touch "$begun"
-  mvn -B -ntp "$@" && return
+  JAVA_HOME=$jdk mvn -B -ntp "$@" && return
   find . -maxdepth 5 -path '*/target/*-reports/*.txt' -newer "$begun" -exec grep -lE '<<< (FAILURE|ERROR)' {} + |
     while read -r report; do
       grep -svh $'^\tat ' "${report%.txt}-output.txt" | tail -n 100 || true

@@ -23,7 +23,7 @@ class GateTest {
     private static final String ALWAYS = "(thorough & !(tlc|program|moves|older-upgrades))";
     /** The lines of classes are in the form that Surefire 3.6 prints. */
     private static final String MAVEN = """
-            echo "mvn $*"
+            echo "$JAVA_HOME: mvn $*"
             for i in $(seq 25); do
               echo "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: $i.25 s -- in a.Test$i"
             done
@@ -44,6 +44,8 @@ class GateTest {
         }
         Ran.stub(root.resolve("verification/simulation/fresh-seeds"),
                 "echo ran fresh-seeds; [ ! -e target/broken-seed ]");
+        Ran.stub(root.resolve("etcd/cli/src/main/dist/lib/find-java.bash"),
+                "find_java() { java_home=/jdk; }");
         for (String file : List.of(".ci/run", ".ci/suites.bash", ".ci/stages.bash")) {
             Files.copy(Checkout.ROOT.resolve(file), root.resolve(file),
                     StandardCopyOption.COPY_ATTRIBUTES);
@@ -70,7 +72,7 @@ class GateTest {
         String output = gate().success();
 
         assertThat(leftOut(output)).isEqualTo(SUITES);
-        assertThat(output).contains("ran .ci/scripts", "mvn -B -ntp verify -Plint",
+        assertThat(output).contains("ran .ci/scripts", "/jdk: mvn -B -ntp verify -Plint",
                 "-Pthorough -Dgroups=" + ALWAYS + " ")
                 .doesNotContain("ran .ci/examples", "ran fresh-seeds");
     }
