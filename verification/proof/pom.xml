@@ -52,6 +52,10 @@
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}/dist/lib</directory>
+                  <!-- Maven packs this jar again only if it has changed. A new one would make it compile archtest again. -->
+                  <excludes>
+                    <exclude>proof/${project.build.finalName}.jar</exclude>
+                  </excludes>
                 </fileset>
               </filesets>
             </configuration>
