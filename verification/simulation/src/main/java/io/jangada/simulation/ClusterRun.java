@@ -29,7 +29,8 @@ import java.util.function.BooleanSupplier;
  * Belongs to the thread that runs it.
  */
 final class ClusterRun {
-    private static final Duration RECOVERY = Duration.ofMinutes(2);
+    /** The time that a cluster without faults has for each step of its recovery. */
+    static final Duration RECOVERY = Duration.ofMinutes(2);
 
     private final World world;
     private final Nemesis nemesis;

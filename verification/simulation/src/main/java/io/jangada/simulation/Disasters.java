@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class Disasters {
     private static final int NEW_CLUSTERS_MAX = 2;
     private static final int BUMP_MAX = 1_000_000;
-    private static final Duration REPLAY_MAX = Duration.ofSeconds(10);
 
     enum Way {
         /** {@code snapshot restore} of an earlier backup. */
@@ -113,7 +112,7 @@ final class Disasters {
     }
 
     /** Restores or forces the new cluster, and returns its initial contents. */
-    private Contents begin(World world, Plan plan) throws IOException {
+    Contents begin(World world, Plan plan) throws IOException {
         if (plan.way() == Way.BACKUP) {
             world.marks().see(Marks.Point.RESTORED_FROM_A_BACKUP);
             return restore(world, plan.survivor().durableState(), plan.bump());
@@ -191,7 +190,7 @@ final class Disasters {
         boolean leadsAlone = world.loops().runUntil(() -> world.status(id)
                 .filter(status -> status.isLeader() && status.applied() == status.last().index()
                         && status.confState().equals(ConfState.ofVoters(List.of(id))))
-                .isPresent(), REPLAY_MAX);
+                .isPresent(), ClusterRun.RECOVERY);
         if (!leadsAlone) {
             throw world.invariants().broken().orElseGet(() -> new Violation("liveness",
                     "the forced member does not lead alone: " + world.status(id)));

@@ -373,6 +373,31 @@ class SimulatorScenariosTest {
     }
 
     /**
+     * A forced member leads only after it has applied its whole log. The slowest state machine needs 20 s for 400 commands. The simulator
+     * must wait for that, as for any other step of a recovery.
+     */
+    @Test
+    void waitsForAForcedMemberWithASlowStateMachine() {
+        run(3, world -> {
+            world.begin();
+            await(world, "a member leads", () -> world.leader().isPresent());
+            world.runUntil(() -> false, Duration.ofSeconds(1));
+            Survivor survivor = Survivor.of(world.seat(1), world.scenario()).orElseThrow();
+            World forced = world.next(world.scenario());
+            long replayNanos = Duration.ofSeconds(20).toNanos();
+            long beginNanos = forced.loops().clock().nanos();
+            forced.later(Duration.ZERO, () -> forced.seat(1).process().orElseThrow().loops()
+                    .find("apply").orElseThrow().spend(replayNanos));
+
+            new Disasters(world.scenario()).begin(forced,
+                    new Disasters.Plan(survivor, Disasters.Way.FORCE, RevisionBump.NONE));
+
+            assertThat(forced.leader()).isPresent();
+            assertThat(forced.loops().clock().nanos() - beginNanos).isGreaterThan(replayNanos);
+        });
+    }
+
+    /**
      * Members 1 and 2 elect a leader before member 3 starts. If member 2 lost its disk now, it could vote again with member 3, which has
      * never heard of it. No member could notice that. So the simulator must not destroy the disk before member 3 knows member 2.
      */
