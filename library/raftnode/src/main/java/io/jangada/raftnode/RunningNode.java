@@ -406,7 +406,7 @@ final class RunningNode<R> {
         transfers.tick(now, leader);
         handOver.look();
         applyLag.look(now, node.status());
-        log.tick(now);
+        log.tick(now, applyLag.lags());
         fullDisks.look();
         // This call notices a suspension of the machine before somebody can set the wall clock.
         long unusedNow = clock.nanos();

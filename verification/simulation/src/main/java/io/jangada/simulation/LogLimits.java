@@ -16,8 +16,7 @@ record LogLimits(long memoryBytes, long diskBytes) {
      * every member that lags.
      */
     static final long LONG_LOG_ENTRIES = 5_000;
-    private static final LogLimits DEFAULT = new LogLimits(GroupLimits.DEFAULT.logBytesMax(),
-            1L << 30);
+    static final LogLimits DEFAULT = new LogLimits(GroupLimits.DEFAULT.logBytesMax(), 1L << 30);
 
     static boolean areSmall(long seed) {
         return Chance.of(seed, "log limits").once(3);

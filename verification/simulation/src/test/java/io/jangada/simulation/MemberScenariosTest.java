@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -357,5 +358,37 @@ class MemberScenariosTest {
 
         assertThat(failure).isNull();
         assertThat(cluster.applied(1)).containsExactly("in the snapshot");
+    }
+
+    /**
+     * The log is above its limit on the disk, and a burst pushes entries out of memory before the leader has applied them. A tick comes at
+     * that moment. The state machine catches up before the next tick, so it does not lag. The leader must not take its disk for full, and
+     * hand over. It must do so if the state machine does lag.
+     */
+    @Test
+    void burstInALogAtItsLimitMovesNoLeader() throws IOException {
+        cluster.limitLogs(new LogLimits(2_048, 0));
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        long term = cluster.status(1).term();
+
+        // A tick takes 100 ms, so most of these bursts meet one, and none meets two.
+        for (int i = 0; i < 5; i++) {
+            applyBurstAfterMillis(80);
+            assertThat(cluster.status(1).term()).as("the term after a burst").isEqualTo(term);
+        }
+        applyBurstAfterMillis(300);
+
+        assertThat(cluster.status(1).leader()).isIn(2L, 3L);
+    }
+
+    private void applyBurstAfterMillis(int millis) {
+        cluster.pauseApplyLoop(1);
+        List<CompletableFuture<ProposalResult<String>>> calls = Stream
+                .generate(() -> cluster.propose(1, "x".repeat(4_000))).limit(20).toList();
+        cluster.runMillis(millis);
+        cluster.resumeApplyLoop(1);
+        cluster.runMillis(500);
+        assertThat(calls).map(cluster::result).hasOnlyElementsOfType(ProposalResult.Applied.class);
     }
 }

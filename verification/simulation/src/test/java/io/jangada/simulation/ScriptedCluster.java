@@ -62,6 +62,12 @@ final class ScriptedCluster {
     private Predicate<Parcel> delayed = parcel -> false;
     private Runnable afterLoad = () -> {};
     private Set<Long> candidates = Set.of();
+    private LogLimits logLimits = LogLimits.DEFAULT;
+
+    /** Sets the limits for later starts. */
+    void limitLogs(LogLimits limits) {
+        logLimits = limits;
+    }
 
     /** Starts a new group whose voters are 1 to {@code count}. */
     void bootstrap(int count) throws IOException {
@@ -76,9 +82,10 @@ final class ScriptedCluster {
     private void start(long id, MemoryDisk disk) throws IOException {
         MemberLoops loops = new MemberLoops(time, Long.toString(id), 1);
         RaftHost host = RaftHost.builder(1, id, SimulatedMember.DIRECTORY).disk(disk).wal(WAL)
+                .logDiskBytesMax(logLimits.diskBytes())
                 .network(hub.join(id, wires)).loops(loops).random(random.split()).open();
         GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, members)
-                .limits(SimulatedMember.LIMITS).build();
+                .limits(SimulatedMember.LIMITS.withLogBytesMax(logLimits.memoryBytes())).build();
         Text state = new Text();
         running.put(id, new Running(disk, loops, host,
                 host.start(group, new MemoryStateMachine<>(state)), state));

@@ -31,6 +31,7 @@ public final class ApplyLag {
     private long patienceEndTick;
     private long restEndTick;
     private boolean hasRefused;
+    private boolean lags;
 
     /** @param keepsUp whether a peer has reported that its state machines do not lag */
     public ApplyLag(Standing standing, Ticker ticker, HandOver handOver, LongPredicate keepsUp) {
@@ -47,9 +48,14 @@ public final class ApplyLag {
         hasRefused = true;
     }
 
+    /** Whether the state machine lagged at the last tick. */
+    public boolean lags() {
+        return lags;
+    }
+
     /** Called at each tick. */
     public void look(long nowTick, BasicStatus core) {
-        boolean lags = core.applied() < committed;
+        lags = core.applied() < committed;
         committed = core.hardState().commit();
         if (!lags) {
             patienceEndTick = nowTick + patienceTicks;

@@ -74,14 +74,18 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         moveFirstIndex();
     }
 
-    /** Called at each tick. */
-    public void tick(long now) {
+    /**
+     * Called at each tick.
+     *
+     * @param applyLags whether the state machine lags. Otherwise its entries may still have left the memory, but only in a burst
+     */
+    public void tick(long now, boolean applyLags) {
         parts.storage().share().join();
         quietTimer.set();
         if (now % parts.config().electionTimeoutTicks() == 0) {
             compaction.look();
         }
-        isBacklogFull = parts.host().writer().isOverLimit()
+        isBacklogFull = applyLags && parts.host().writer().isOverLimit()
                 && applier.index() + 1 < parts.storage().firstIndexInMemory();
         fullDisks.backlogFull(isBacklogFull);
     }
