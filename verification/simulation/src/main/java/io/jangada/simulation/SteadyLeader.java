@@ -12,6 +12,9 @@ import java.util.Set;
  * Checks that a cluster without faults keeps its leader, however narrow its links and however slow
  * its state machines are. The first election may take several terms, so a leader counts once it has
  * led for an election timeout.
+ *
+ * <p>There is one exception. If a slow state machine lets the log reach its limit on the disk, the leader counts as one with a full disk,
+ * and hands over (ADR 15).
  */
 final class SteadyLeader {
     /** The faults that must not cause an election. */
@@ -21,11 +24,14 @@ final class SteadyLeader {
     private final boolean applies;
     /** Whether the hosts have several groups. Such groups may sleep, and then send no heartbeats. */
     private final boolean maySleep;
+    private final boolean mayHandOver;
     private final long electionTimeoutNanos;
     /** For each member and term, the time at which its last heartbeat arrived. */
     private final Map<InTerm, Long> heard = new HashMap<>();
     private long leader;
     private long term;
+    /** The last term whose leader has rightly handed over. */
+    private long handedOverTerm;
     private long electedNanos;
     /** How long the leader had led when it sent its latest message. */
     private long ledNanos;
@@ -34,12 +40,13 @@ final class SteadyLeader {
         this.clock = clock;
         applies = HARMLESS.containsAll(scenario.faults());
         maySleep = QuietGroup.exists(scenario.seed()) || Shards.exist(scenario.seed());
+        mayHandOver = LogLimits.of(scenario).isDiskSmall() && SimulatedMember.maySlowDown(scenario);
         electionTimeoutNanos = scenario.electionTimeout().toNanos();
     }
 
     /** Called when {@code member} sends its first message as the leader of {@code newTerm}. */
     void elected(long member, long newTerm) {
-        if (applies && ledNanos > electionTimeoutNanos) {
+        if (applies && ledNanos > electionTimeoutNanos && term != handedOverTerm) {
             throw new Violation("no election without a fault", "member " + member
                     + " leads in term " + newTerm + " after member " + leader + " in term " + term);
         }
@@ -50,10 +57,13 @@ final class SteadyLeader {
     }
 
     /**
-     * Checks that heartbeats arrive at most an election timeout apart. Appends do not count: they
+     * Notes a hand-over, and checks that heartbeats arrive at most an election timeout apart. Appends do not count: they
      * may keep a follower from campaigning, but only by luck.
      */
     void arrived(Message message) {
+        if (mayHandOver && message instanceof Message.TimeoutNow && message.term() == term) {
+            handedOverTerm = term;
+        }
         if (applies && !maySleep && message instanceof Message.Heartbeat beat) {
             Long before = heard.put(new InTerm(beat.to(), beat.term()), clock.nanos());
             if (beat.term() == term && before != null

@@ -47,7 +47,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -437,5 +439,39 @@ class SimulatorScenariosTest {
             rejects.sent(probe);
             rejects.sent(refusal);
         })).hasMessageContaining("a refused append is not repeated at once");
+    }
+
+    /**
+     * A slow state machine lets a small log reach its limit, and the leader hands over as ADR 15 says. The simulator must accept that. It
+     * must still report an election without a hand-over, and a hand-over for which either reason is missing.
+     */
+    @Test
+    void acceptsAHandOverOnlyWithASlowStateMachineAndASmallLog() {
+        Predicate<Scenario> slow = SimulatedMember::maySlowDown;
+        Predicate<Scenario> small = scenario -> LogLimits.of(scenario).isDiskSmall();
+        List<Message> handOver = List.of(new Message.TimeoutNow(1, 2, 2));
+
+        assertThatNoException().isThrownBy(() -> changeLeader(slow.and(small), handOver));
+
+        assertThatThrownBy(() -> changeLeader(slow.and(small), List.of()))
+                .isInstanceOf(Violation.class);
+        assertThatThrownBy(() -> changeLeader(slow.and(small.negate()), handOver))
+                .isInstanceOf(Violation.class);
+        assertThatThrownBy(() -> changeLeader(small.and(slow.negate()), handOver))
+                .isInstanceOf(Violation.class);
+    }
+
+    /** In a scenario of this {@code kind} without faults, member 2 replaces the steady leader 1 after {@code messages}. */
+    private static void changeLeader(Predicate<Scenario> kind, List<Message> messages) {
+        Scenario scenario = LongStream.iterate(SEED, seed -> seed + 1)
+                .mapToObj(seed -> Scenario.of(seed, Set.of(), Duration.ZERO)).filter(kind)
+                .findFirst().orElseThrow();
+        VirtualEventLoops loops = new VirtualEventLoops();
+        SteadyLeader check = new SteadyLeader(scenario, loops.clock());
+        check.elected(1, 2);
+        loops.runFor(scenario.electionTimeout().multipliedBy(2));
+        check.leads(2);
+        messages.forEach(check::arrived);
+        check.elected(2, 3);
     }
 }
