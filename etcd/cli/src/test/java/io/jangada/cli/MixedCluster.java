@@ -147,7 +147,8 @@ final class MixedCluster {
     /** Stops {@code member} with SIGTERM. */
     void stop(MemberProcess member) throws InterruptedException {
         expectEnd("stop", member);
-        assertThat(member.stop()).as("the exit code of %s", name(member)).isZero();
+        // Release 33288d1e can end with the code of the signal.
+        assertThat(member.stop()).as("the exit code of %s", name(member)).isIn(0, 128 + 15);
     }
 
     /** Stops {@code member} with SIGKILL. */
