@@ -55,6 +55,7 @@ final class MixedCluster {
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(40);
     private static final int WRITES_A_STEP = 10;
+    private static final String STARTED = "\"msg\":\"started";
     private static final String VOTES_AGAIN = "member has caught up and votes again";
     private static final String STARTS_AGAIN = "the member starts again";
     private static final String NEEDS_SNAPSHOT = "needs a snapshot";
@@ -147,8 +148,7 @@ final class MixedCluster {
     /** Stops {@code member} with SIGTERM. */
     void stop(MemberProcess member) throws InterruptedException {
         expectEnd("stop", member);
-        // Release 33288d1e can end with the code of the signal.
-        assertThat(member.stop()).as("the exit code of %s", name(member)).isIn(0, 128 + 15);
+        assertThat(member.stop()).as("the exit code of %s", name(member)).isZero();
     }
 
     /** Stops {@code member} with SIGKILL. */
@@ -205,6 +205,8 @@ final class MixedCluster {
     void awaitReady() {
         for (MemberProcess member : running.keySet()) {
             await(name(member) + " to be ready", () -> isReady(member));
+            // A member can be ready before its start has returned. Until then, SIGTERM ends it without a clean stop.
+            member.awaitLogged(STARTED);
             member.channel().resetConnectBackoff();
             // The first two releases say that they are ready before they vote.
             Integer logLength = wiped.remove(member);
