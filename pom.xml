@@ -592,7 +592,7 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
-            <!-- Such a compiler gets Maven's own options, which open javac to Error Prone. Each module loads the thousands of classes
+            <!-- A forked compiler gets Maven's own options, which open javac to Error Prone. Each module loads the thousands of classes
                  of Error Prone again, so the options also make room for them, and skip their verification. -->
             <arg>-J-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</arg>
             <arg>-J-Xms600m</arg>

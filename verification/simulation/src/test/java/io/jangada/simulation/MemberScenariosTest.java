@@ -362,8 +362,8 @@ class MemberScenariosTest {
 
     /**
      * The log is above its limit on the disk, and a burst pushes entries out of memory before the leader has applied them. A tick comes at
-     * that moment. The state machine catches up before the next tick, so it does not lag. The leader must not take its disk for full, and
-     * hand over. It must do so if the state machine does lag.
+     * that moment. The state machine catches up before the next tick, so it does not lag. The leader must stay. It must
+     * hand over only if the state machine does lag.
      */
     @Test
     void burstInALogAtItsLimitMovesNoLeader() throws IOException {

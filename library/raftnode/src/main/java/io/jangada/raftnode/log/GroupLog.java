@@ -77,7 +77,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     /**
      * Called at each tick.
      *
-     * @param applyLags whether the state machine lags. Otherwise its entries may still have left the memory, but only in a burst
+     * @param applyLags whether the state machine lags. A burst also pushes unapplied entries out of memory, and must not count as a full disk
      */
     public void tick(long now, boolean applyLags) {
         parts.storage().share().join();
