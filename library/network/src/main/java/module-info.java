@@ -3,7 +3,6 @@
  * The connections between members: an interface, an implementation in memory, and one over TCP with
  * or without TLS.
  */
-@SuppressWarnings("module") // The server is built after this module.
 module io.jangada.network {
     // Annotations for compilers and readers; they have no effect at run time.
     requires static org.jspecify;
@@ -26,8 +25,8 @@ module io.jangada.network {
     exports io.jangada.network.tcp;
     exports io.jangada.network.tls;
 
-    // Not API. ClassPathExports serves a server on the class path.
-    exports io.jangada.network.files.internal to jangada.server;
-    exports io.jangada.network.internal to jangada.server;
-    exports io.jangada.network.pem.internal to jangada.server;
+    // Not API. The server may be on the class path, which a qualified export cannot name.
+    exports io.jangada.network.files.internal;
+    exports io.jangada.network.internal;
+    exports io.jangada.network.pem.internal;
 }

@@ -1,6 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /** The library for embedding: hosts, groups, and the state machines they replicate. */
-@SuppressWarnings("module") // The client and the server are built after this module.
 module io.jangada.raftnode {
     // Annotations for compilers and readers; nothing looks at them at run time.
     requires static org.jspecify;
@@ -14,8 +13,8 @@ module io.jangada.raftnode {
 
     exports io.jangada.raftnode;
 
-    // Not API. ClassPathExports serves a server on the class path.
-    exports io.jangada.raftnode.internal to io.jangada.client, jangada.server;
-    exports io.jangada.raftnode.trace.internal to jangada.server;
-    exports io.jangada.raftnode.wire.internal to io.jangada.client, jangada.server;
+    // Not API. The server may be on the class path, which a qualified export cannot name.
+    exports io.jangada.raftnode.internal;
+    exports io.jangada.raftnode.trace.internal;
+    exports io.jangada.raftnode.wire.internal;
 }

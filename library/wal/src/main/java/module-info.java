@@ -1,6 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /** The durable log and snapshot files, on top of a small disk interface, which may be in memory. */
-@SuppressWarnings("module") // The server is compiled after this module.
 module io.jangada.wal {
     // Annotations for compilers and readers; they have no effect at run time.
     requires static org.jspecify;
@@ -9,6 +8,6 @@ module io.jangada.wal {
     exports io.jangada.wal;
     exports io.jangada.wal.disk;
 
-    // Not API. ClassPathExports serves a server on the class path.
-    exports io.jangada.wal.internal to jangada.server;
+    // Not API. The server may be on the class path, which a qualified export cannot name.
+    exports io.jangada.wal.internal;
 }

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.config.CorruptionConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ final class LazyClusterTest {
         try (ThreeMembers members = new ThreeMembers(folder)) {
             members.startAll(CorruptionConfig.DEFAULT);
             members.put(1, KEY, KEY); // A read waits only 50 ms for its member to catch up, so the member must have the key already.
-            GroupCondition read = GroupCondition
-                    .of(members.server(1).member().orElseThrow().node()::addObserver);
+            GroupInternals read = GroupInternals
+                    .of(members.server(1).member().orElseThrow().node());
             int reads = 0;
 
             do {

@@ -12,7 +12,7 @@ import io.jangada.mvcc.KeyValue;
 import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.membership.AddressFile;
+import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.member.LocalMember;
 import io.jangada.wal.disk.FileDisk;

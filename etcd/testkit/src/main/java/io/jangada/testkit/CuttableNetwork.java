@@ -87,6 +87,11 @@ record CuttableNetwork(Network network, long self, Links links,
     }
 
     @Override
+    public void forgetPeer(long peer) {
+        network.forgetPeer(peer);
+    }
+
+    @Override
     public List<PeerStats> stats() {
         return network.stats();
     }

@@ -5,7 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 
 /**
  * A committed proposal. Immutable.

@@ -1,7 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.host.RunningNode;
 import java.util.Collection;
 
 /** The numbers of a host's groups in each state. The groups go on while the host counts them. Immutable. */
@@ -21,17 +22,17 @@ public final class HostStatus {
         int abstaining = 0;
         int failed = 0;
         for (RunningNode<?> node : nodes) {
-            Standing standing = node.votingGroup().parts().standing();
-            if (node.isStopped()) {
-                failed += standing.hasFailed() ? 1 : 0;
+            GroupStatus status = node.group().status();
+            if (node.loop().isStopped()) {
+                failed += status.failure().isPresent() ? 1 : 0;
                 continue;
             }
-            long leader = standing.leader();
+            long leader = status.leader();
             groups++;
-            leaders += leader == node.votingGroup().parts().memberId() ? 1 : 0;
+            leaders += leader == node.group().memberId() ? 1 : 0;
             leaderless += leader == 0 ? 1 : 0;
-            awake += standing.isAsleep() ? 0 : 1;
-            abstaining += node.votingGroup().votingRight().votes() ? 0 : 1;
+            awake += status.isAsleep() ? 0 : 1;
+            abstaining += status.votes() ? 0 : 1;
         }
         this.groups = groups;
         this.leaders = leaders;

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import io.jangada.raft.DropReason;
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -10,27 +9,17 @@ import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.node.Node;
-import io.jangada.raft.quorum.IdSet;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.Ticker;
-import io.jangada.raftnode.membership.MemberAddresses;
-import io.jangada.raftnode.membership.MembershipCall;
 import io.jangada.raftnode.membership.MembershipCall.Step;
+import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.membership.MembershipSteps;
 import io.jangada.raftnode.membership.MembershipView;
+import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes a group's membership, with one call for each change. {@link RaftNode#membership} returns
@@ -50,34 +39,10 @@ import org.jspecify.annotations.Nullable;
  * it can learn of its removal.
  */
 public final class Membership {
-    private final GroupParts parts;
-    private final Node node;
-    private final Ticker ticker;
-    private final LongPredicate counts;
-    private final Function<ConfChange, CompletableFuture<MembershipResult>> propose;
-    private final Function<Long, CompletableFuture<TransferResult>> transfer;
-    private final BooleanSupplier stopped;
-    /** The call in progress, or null. Node loop. */
-    private @Nullable MembershipCall current;
+    private final MembershipCalls calls;
 
-    /**
-     * Without a call in progress.
-     *
-     * @param counts whether a peer is connected and counts for the quorum
-     * @param propose proposes a change to the group
-     * @param transfer hands the group's leadership over
-     */
-    Membership(GroupParts parts, Node node, Ticker ticker, LongPredicate counts,
-            Function<ConfChange, CompletableFuture<MembershipResult>> propose,
-            Function<Long, CompletableFuture<TransferResult>> transfer,
-            BooleanSupplier stopped) {
-        this.parts = parts;
-        this.node = node;
-        this.ticker = ticker;
-        this.counts = counts;
-        this.propose = change -> thenLook(propose.apply(change));
-        this.transfer = to -> thenLook(transfer.apply(to));
-        this.stopped = stopped;
+    Membership(MembershipCalls calls) {
+        this.calls = calls;
     }
 
     /** Adds a learner, which receives the log and does not vote. Any member takes this call. */
@@ -91,22 +56,21 @@ public final class Membership {
      * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
     public CompletableFuture<ChangeResult> addLearner(Member member, Bytes attachment) {
-        return begin(List.of(
+        return calls.begin(List.of(
                 MembershipSteps.check(view -> view.isMember(member.id())
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, member.id())
                         : Optional.empty()),
-                change(ConfChangeType.ADD_LEARNER_NODE, member, attachment), settled()));
+                change(ConfChangeType.ADD_LEARNER_NODE, member, attachment), calls.settled()));
     }
 
     /**
-     * Changes the addresses of a member. Any member takes this call. If a host has several groups,
-     * change the addresses in each of them: otherwise the other groups restore the old address at
-     * their next start or snapshot.
+     * Changes the addresses of a member. Any member takes this call. The new addresses hold for all groups on the
+     * hosts of this group. At its next start, a host takes the addresses in its configuration.
      *
      * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
     public CompletableFuture<ChangeResult> update(Member member, Bytes attachment) {
-        return begin(List.of(MembershipSteps.check(view -> unlessMember(view, member.id())),
+        return calls.begin(List.of(MembershipSteps.check(view -> unlessMember(view, member.id())),
                 change(ConfChangeType.UPDATE_NODE, member, attachment)));
     }
 
@@ -118,15 +82,16 @@ public final class Membership {
      * @param within the time in which the member must catch up; otherwise it stays a learner
      */
     public CompletableFuture<ChangeResult> addVoter(Member member, Duration within) {
-        return begin(List.of(
+        return calls.begin(List.of(
                 MembershipSteps.check(view -> view.config().isVoter(member.id())
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, member.id())
                         : Optional.empty()),
-                onLeader(), learnerFirst(member), settled(), caughtUp(member.id(), within),
-                quorumKept(voters -> voters.with(member.id())),
+                onLeader(), learnerFirst(member), calls.settled(),
+                calls.caughtUp(member.id(), within),
+                calls.quorumKept(voters -> voters.with(member.id())),
                 joint(List.of(single(ConfChangeType.ADD_NODE, member.id())),
                         List.of(member)),
-                settled()));
+                calls.settled()));
     }
 
     /**
@@ -134,14 +99,12 @@ public final class Membership {
      * do so within an election timeout. Only the leader takes this call.
      */
     public CompletableFuture<ChangeResult> promote(long id) {
-        Duration timeout = parts.config().tick()
-                .multipliedBy(parts.config().electionTimeoutTicks());
-        return begin(List.of(
+        return calls.begin(List.of(
                 MembershipSteps.check(view -> view.config().isVoter(id)
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, id)
                         : unlessMember(view, id)),
-                onLeader(), caughtUp(id, timeout), quorumKept(voters -> voters.with(id)),
-                joint(List.of(single(ConfChangeType.ADD_NODE, id)), List.of()), settled()));
+                onLeader(), calls.caughtUp(id), calls.quorumKept(voters -> voters.with(id)),
+                joint(List.of(single(ConfChangeType.ADD_NODE, id)), List.of()), calls.settled()));
     }
 
     /**
@@ -157,18 +120,18 @@ public final class Membership {
      */
     public CompletableFuture<ChangeResult> remove(long id) {
         ConfChange demotion = simple(single(ConfChangeType.ADD_LEARNER_NODE, id), List.of());
-        Step quorumKept = quorumKept(voters -> voters.without(id));
-        Step handedOver = new MembershipSteps.HandedOver(this::handOver);
-        return begin(List.of(
+        Step quorumKept = calls.quorumKept(voters -> voters.without(id));
+        Step handedOver = calls.handedOver();
+        return calls.begin(List.of(
                 MembershipSteps.check(view -> unlessMember(view, id)),
-                view -> view.config().isVoter(id) ? quorumKept.look(view) : MembershipSteps.NEXT,
-                view -> id == parts.memberId() && view.config().isVoter(id)
-                        ? handedOver.look(view)
+                view -> view.config().isVoter(id) ? quorumKept.advance(view) : MembershipSteps.NEXT,
+                view -> id == view.member() && view.config().isVoter(id)
+                        ? handedOver.advance(view)
                         : MembershipSteps.NEXT,
-                propose(view -> view.config().isVoter(id)
+                calls.propose(view -> view.config().isVoter(id)
                         ? Optional.of(demotion)
                         : Optional.empty()),
-                removal(id), settled()));
+                removal(id), calls.settled()));
     }
 
     /**
@@ -185,7 +148,7 @@ public final class Membership {
             throw new IllegalArgumentException("member " + Long.toHexString(dead)
                     + " cannot replace itself: a member that lost its data needs a new id");
         }
-        return begin(List.of(
+        return calls.begin(List.of(
                 MembershipSteps.check(view -> unlessMember(view, dead)),
                 MembershipSteps.check(view -> view.config().isVoter(member.id())
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, member.id())
@@ -194,11 +157,11 @@ public final class Membership {
                 MembershipSteps.check(view -> view.member() == dead
                         ? refusal(view, ChangeRefusal.LEADS, dead)
                         : Optional.empty()),
-                learnerFirst(member), settled(), caughtUp(member.id(), within),
-                quorumKept(voters -> voters.without(dead).with(member.id())),
+                learnerFirst(member), calls.settled(), calls.caughtUp(member.id(), within),
+                calls.quorumKept(voters -> voters.without(dead).with(member.id())),
                 joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, dead),
                         single(ConfChangeType.ADD_NODE, member.id())), List.of(member)),
-                settled(), removal(dead), settled()));
+                calls.settled(), removal(dead), calls.settled()));
     }
 
     /**
@@ -224,20 +187,22 @@ public final class Membership {
         ConfChangeSingle promotion = single(ConfChangeType.ADD_NODE, to.id());
         Step swap = joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, from), promotion),
                 List.of(to));
-        return begin(List.of(onLeader(), settled(),
+        return calls.begin(List.of(onLeader(), calls.settled(),
                 MembershipSteps.check(view -> unlessMovable(view, from, to.id())),
                 MembershipSteps.when(newWaits, learnerFirst(to)),
-                MembershipSteps.when(newWaits, caughtUp(to.id(), within)),
-                quorumKept(voters -> voters.without(from).with(to.id())),
+                MembershipSteps.when(newWaits, calls.caughtUp(to.id(), within)),
+                MembershipSteps.when(oldVotes.or(newWaits),
+                        calls.quorumKept(voters -> voters.without(from).with(to.id()))),
                 // The only voter needs a second one to hand over to.
                 MembershipSteps.when(newWaits.and(view -> view.config().incoming().size() == 1),
                         joint(List.of(promotion), List.of(to))),
-                settled(),
-                MembershipSteps.when(view -> from == view.member(), quorumKept(voters -> voters)),
+                calls.settled(),
                 MembershipSteps.when(view -> from == view.member(),
-                        new MembershipSteps.HandedOver(this::handOver)),
-                MembershipSteps.when(oldVotes.or(newWaits), swap), settled(),
-                MembershipSteps.when(view -> view.isMember(from), removal(from)), settled()));
+                        calls.quorumKept(voters -> voters)),
+                MembershipSteps.when(view -> from == view.member(),
+                        calls.handedOver()),
+                MembershipSteps.when(oldVotes.or(newWaits), swap), calls.settled(),
+                MembershipSteps.when(view -> view.isMember(from), removal(from)), calls.settled()));
     }
 
     private static Optional<ChangeResult> unlessMovable(MembershipView view, long from, long to) {
@@ -295,32 +260,27 @@ public final class Membership {
     private Step learnerFirst(Member member) {
         ConfChange change = simple(single(ConfChangeType.ADD_LEARNER_NODE, member.id()),
                 List.of(member));
-        return propose(view -> view.isLearner(member.id())
+        return calls.propose(view -> view.isLearner(member.id())
                 ? Optional.empty()
                 : Optional.of(change));
     }
 
-    private Step propose(Function<MembershipView, Optional<ConfChange>> change) {
-        return new MembershipSteps.Change(change, propose,
-                parts.config().electionTimeoutTicks());
-    }
-
     private Step removal(long id) {
         ConfChange change = simple(single(ConfChangeType.REMOVE_NODE, id), List.of());
-        return propose(view -> Optional.of(change));
+        return calls.propose(view -> Optional.of(change));
     }
 
     private Step change(ConfChangeType type, Member member, Bytes attachment) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.AUTO,
                 List.of(single(type, member.id())),
                 MemberAddresses.encode(List.of(member), attachment));
-        return propose(view -> Optional.of(change));
+        return calls.propose(view -> Optional.of(change));
     }
 
     private Step joint(List<ConfChangeSingle> steps, List<Member> addresses) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.JOINT_IMPLICIT, steps,
                 MemberAddresses.encode(addresses));
-        return propose(view -> Optional.of(change));
+        return calls.propose(view -> Optional.of(change));
     }
 
     private static ConfChange simple(ConfChangeSingle step, List<Member> addresses) {
@@ -330,100 +290,5 @@ public final class Membership {
 
     private static ConfChangeSingle single(ConfChangeType type, long id) {
         return new ConfChangeSingle(type, id);
-    }
-
-    private Step caughtUp(long id, Duration within) {
-        return new MembershipSteps.CaughtUp(id, parts.config().electionTimeoutTicks(),
-                ticker.in(within.toNanos()));
-    }
-
-    private Step quorumKept(UnaryOperator<IdSet> votersToCome) {
-        return new MembershipSteps.QuorumKept(votersToCome,
-                parts.config().electionTimeoutTicks());
-    }
-
-    private Step settled() {
-        return new MembershipSteps.Settled(
-                ticker.in(parts.config().proposalTimeout().toNanos()));
-    }
-
-    private CompletableFuture<?> handOver(MembershipView view) {
-        long best = 0;
-        for (long voter : view.config().incoming().toList()) {
-            if (voter != view.member() && view.isActive(voter)
-                    && (best == 0 || view.match(voter) > view.match(best))) {
-                best = voter;
-            }
-        }
-        return transfer.apply(best);
-    }
-
-    private CompletableFuture<ChangeResult> begin(List<Step> steps) {
-        CompletableFuture<ChangeResult> future = new GuardedFuture<>();
-        /* The guarded loop would drop the call if the group has stopped. */
-        parts.host().nodeLoop().execute(() -> begin(new MembershipCall(steps, future)));
-        if (stopped.getAsBoolean()) {
-            future.complete(stoppedResult());
-        }
-        return future;
-    }
-
-    private void begin(MembershipCall call) {
-        if (stopped.getAsBoolean()) {
-            call.end(stoppedResult());
-        } else if (current != null && !current.isOver()) {
-            call.end(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
-                    parts.standing().leader(), "another call is under way on this member"));
-        } else {
-            current = call;
-            look(call);
-        }
-    }
-
-    private <T> CompletableFuture<T> thenLook(CompletableFuture<T> awaited) {
-        CompletableFuture<?> unusedEnd = awaited
-                .thenRun(() -> parts.nodeLoop().execute(this::look));
-        return awaited;
-    }
-
-    private static ChangeResult stoppedResult() {
-        return new ChangeResult.Refused(ChangeRefusal.STOPPED, 0, DropReason.STOPPED.name());
-    }
-
-    private void look(MembershipCall call) {
-        CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(core -> {
-            if (call.look(new MembershipView(parts.memberId(), core, counts,
-                    parts.standing().isRemoved(), ticker.now()))) {
-                look(call);
-            }
-        });
-    }
-
-    /**
-     * Continues the call in progress. Called at each tick, and after each event for which the call
-     * may be waiting.
-     */
-    void look() {
-        MembershipCall call = current;
-        if (call != null) {
-            if (call.isOver()) {
-                current = null;
-            } else {
-                look(call);
-            }
-        }
-    }
-
-    /** Whether no call is in progress, so that this part needs no ticks. Node loop. */
-    boolean isIdle() {
-        return current == null || current.isOver();
-    }
-
-    /** Ends the call in progress, because the group stops. */
-    void stop() {
-        if (current != null) {
-            current.end(new ChangeResult.Unknown(UnknownCause.STOPPED,
-                    parts.standing().leader()));
-        }
     }
 }

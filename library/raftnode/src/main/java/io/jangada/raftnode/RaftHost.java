@@ -6,6 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.host.Deferred;
+import io.jangada.raftnode.host.HostOpening;
+import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -106,7 +109,10 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if the host is closed
      */
     public List<HostedGroup> groups() {
-        return opening.host().get().lifeCycle().list();
+        return opening.host().get().lifeCycle().list().stream()
+                .map(one -> new HostedGroup(one.group(), one.generation(), one.members(),
+                        one.isRunning()))
+                .toList();
     }
 
     /**
@@ -243,13 +249,12 @@ public final class RaftHost implements AutoCloseable {
      * Any thread.
      */
     public HostStatus status() {
-        return opening.host().peek().map(OpenHost::status)
-                .orElseGet(() -> new HostStatus(List.of()));
+        return new HostStatus(opening.host().peek().map(OpenHost::nodes).orElse(List.of()));
     }
 
     /** How often the log was forced since the start: a figure for metrics. */
     public long forces() {
-        return opening.host().get().forces();
+        return opening.host().get().writer().forces();
     }
 
     /** As {@link #close}, without waiting. The future completes after the last call of a state machine, however long that takes. */

@@ -6,17 +6,20 @@ import io.jangada.network.Network;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
+import io.jangada.raftnode.host.HostOpening;
+import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -265,94 +268,27 @@ public final class RaftHostBuilder {
         if (random == null) {
             random = new SplittableRandom(new SecureRandom().nextLong());
         }
-        return new RaftHost(new HostOpening(this));
+        return new RaftHost(new HostOpening(settings(loops, random)));
     }
 
-    long clusterId() {
-        return clusterId;
-    }
-
-    long memberId() {
-        return memberId;
-    }
-
-    Path walDirectory() {
-        return walDirectory;
-    }
-
-    Path snapshotDirectory() {
-        return snapshotDirectory;
-    }
-
-    List<HostPort> listen() {
-        return listen;
-    }
-
-    Optional<Network> pluggedNetwork() {
-        return Optional.ofNullable(network);
-    }
-
-    Optional<PeerTls> peerTls() {
-        return Optional.ofNullable(peerTls);
-    }
-
-    Compression peerCompression() {
-        return peerCompression;
-    }
-
-    TcpLimits limits() {
-        return limits(snapshotBytesPerSecondMax);
+    private HostSettings settings(EventLoops chosenLoops, RandomGenerator chosenRandom) {
+        DamagedLog usual = network != null || !listen.isEmpty()
+                ? DamagedLog.REJOIN
+                : DamagedLog.REFUSE;
+        return new HostSettings(new WalIdentity(clusterId, memberId), disk, walDirectory,
+                snapshotDirectory, wal, logDiskBytesMax,
+                Objects.requireNonNullElse(damagedLog, usual),
+                new HostSettings.Transport(network, listen, peerTls, peerCompression,
+                        limits(snapshotBytesPerSecondMax)),
+                version, applyThreads,
+                balancesLeaders, tracing, metrics, chosenLoops, chosenRandom,
+                machine -> machine instanceof SessionStateMachine<?> sessions
+                        ? sessions.idleMax()
+                        : Duration.ZERO);
     }
 
     private static TcpLimits limits(long snapshotBytesPerSecondMax) {
-        return TcpLimits.DEFAULTS.withSnapshots(TcpLimits.DEFAULTS.snapshots()
-                .withBytesPerSecondMax(snapshotBytesPerSecondMax));
-    }
-
-    Disk disk() {
-        return disk;
-    }
-
-    WalConfig wal() {
-        return wal;
-    }
-
-    long logDiskBytesMax() {
-        return logDiskBytesMax;
-    }
-
-    int applyThreads() {
-        return applyThreads;
-    }
-
-    int version() {
-        return version;
-    }
-
-    DamagedLog damagedLog() {
-        if (damagedLog != null) {
-            return damagedLog;
-        }
-        return network != null || !listen.isEmpty() ? DamagedLog.REJOIN : DamagedLog.REFUSE;
-    }
-
-    RaftMetrics metrics() {
-        return metrics;
-    }
-
-    boolean balancesLeaders() {
-        return balancesLeaders;
-    }
-
-    boolean tracing() {
-        return tracing;
-    }
-
-    EventLoops loops() {
-        return Objects.requireNonNull(loops);
-    }
-
-    RandomGenerator random() {
-        return Objects.requireNonNull(random);
+        return TcpLimits.DEFAULTS.withSnapshots(
+                TcpLimits.DEFAULTS.snapshots().withBytesPerSecondMax(snapshotBytesPerSecondMax));
     }
 }

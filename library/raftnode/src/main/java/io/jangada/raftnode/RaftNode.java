@@ -7,8 +7,9 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raftnode.messages.Inbox;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.host.Deferred;
+import io.jangada.raftnode.host.RunningNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class RaftNode<R> {
      * @param full whether the state machine waits; initially it does not
      */
     public void stateFull(boolean full) {
-        running.get().stateFull(full);
+        running.get().loop().submit(new GroupEvent.StateFull(full));
     }
 
     /**
@@ -77,7 +78,7 @@ public final class RaftNode<R> {
      * @return true; or false if the group stops on this member before
      */
     public CompletableFuture<Boolean> whenAllKnow(int version) {
-        return running.get().whenAllKnow(version);
+        return running.get().versions().await(version);
     }
 
     /**
@@ -86,7 +87,7 @@ public final class RaftNode<R> {
      * that wait share one round of the leader's heartbeats. The apply loop completes the future.
      */
     public CompletableFuture<ReadResult> readIndex() {
-        return running.get().readIndex();
+        return read(Consistency.LINEARIZABLE);
     }
 
     /**
@@ -94,7 +95,7 @@ public final class RaftNode<R> {
      * the state machine applies later ones. So the state machine must allow reads from other threads.
      */
     public CompletableFuture<ReadResult> readIndex(Executor reader) {
-        return running.get().readIndex(reader);
+        return running.get().reads().readIndex().thenApplyAsync(result -> result, reader);
     }
 
     /**
@@ -102,7 +103,7 @@ public final class RaftNode<R> {
      * reads from it. The apply loop completes the future.
      */
     public CompletableFuture<ReadResult> read(Consistency how) {
-        return running.get().read(how);
+        return running.get().reads().read(requireNonNull(how, "how"));
     }
 
     /**
@@ -112,7 +113,8 @@ public final class RaftNode<R> {
      */
     public <T extends @Nullable Object> CompletableFuture<QueryResult<T>> read(Consistency how,
             Supplier<? extends T> query) {
-        return running.get().read(how, query);
+        return running.get().reads().read(requireNonNull(how, "how"),
+                requireNonNull(query, "query"));
     }
 
     /**
@@ -127,7 +129,7 @@ public final class RaftNode<R> {
 
     /** Changes the membership safely, with one call for each change. */
     public Membership membership() {
-        return running.get().membership();
+        return new Membership(running.get().membership());
     }
 
     /**
@@ -135,7 +137,7 @@ public final class RaftNode<R> {
      * while a joining member waits for its first snapshot. {@link RaftStatus#confState} says which members vote.
      */
     public List<Member> members() {
-        return running.get().roster();
+        return running.get().peers().roster();
     }
 
     /**
@@ -154,12 +156,13 @@ public final class RaftNode<R> {
             throw new IllegalArgumentException(
                     "leaderPriorities has member id 0, which means nobody");
         }
-        running.whenSet(node -> node.seat().priorities(copy));
+        running.whenSet(node -> node.loop()
+                .executeAsleep(() -> node.loop().handle(new GroupEvent.PrioritiesSet(copy))));
     }
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        return running.get().transferLeadership(to);
+        return running.get().transfers().request(to);
     }
 
     /**
@@ -188,12 +191,12 @@ public final class RaftNode<R> {
      *     file cannot be written, and with an {@link IllegalStateException} if the group stops or this member has no state yet
      */
     public CompletableFuture<AppliedState> takeSnapshot() {
-        return running.get().takeSnapshot();
+        return running.get().snapshots().request();
     }
 
     /** The snapshots that this member is making, sending, receiving or restoring; mostly none. This call is cheap, and wakes no group. */
     public List<SnapshotProgress> snapshotProgress() {
-        return running.get().snapshotProgress();
+        return running.get().loop().isStopped() ? List.of() : running.get().snapshots().progress();
     }
 
     /** The current status of this member in the group. This call is cheap. */
@@ -209,7 +212,7 @@ public final class RaftNode<R> {
      * @param sinceNanos a time before it was proposed, by the host's {@link Clock}
      */
     public List<TraceStep> traceEntry(long index, long sinceNanos) {
-        return running.get().traceEntry(index, sinceNanos);
+        return running.get().timeline().entry(index, sinceNanos);
     }
 
     /**
@@ -219,7 +222,7 @@ public final class RaftNode<R> {
      * @param sinceNanos when the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceRead(long index, long sinceNanos) {
-        return running.get().traceRead(index, sinceNanos);
+        return running.get().timeline().read(index, sinceNanos);
     }
 
     /**
@@ -230,7 +233,7 @@ public final class RaftNode<R> {
      * @param sinceNanos a time before the read began, by the host's {@link Clock}
      */
     public List<TraceStep> traceReadOf(long reader, long number, long sinceNanos) {
-        return running.get().traceReadOf(reader, number, sinceNanos);
+        return running.get().timeline().readOf(reader, number, sinceNanos);
     }
 
     /** The complete status of the core; on a leader, with the progress of each member. */
@@ -260,13 +263,8 @@ public final class RaftNode<R> {
         return running.get().proposeTimed(command);
     }
 
-    /** The group's parts, for tests and the simulator. */
-    VotingGroup votingGroup() {
-        return running.get().votingGroup();
-    }
-
-    /** Receives messages as if from the network, for tests. */
-    Inbox inbox() {
-        return running.get().inbox();
+    /** For {@code GroupInternals}, and for tests. */
+    RunningNode<R> running() {
+        return running.get();
     }
 }

@@ -2,9 +2,8 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.wire.internal.FieldReader;
-import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,25 +15,16 @@ import java.util.Optional;
  * @param members all members
  */
 public record Roster(long clusterId, List<Member> members) {
-    private static final int MAGIC = 0x4a524f01;
     private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
 
     public Roster {
         members = List.copyOf(members);
     }
 
-    /**
-     * Encodes a magic number with the format's version, the cluster ID, and the members' addresses.
-     */
-    Bytes encode() {
-        return new FieldWriter().int32(MAGIC).int64(clusterId)
-                .bytes(MemberAddresses.encode(members)).toBytes();
-    }
-
     /** Decodes a member's answer; empty if the format is unknown. */
     public static Optional<Roster> decode(Bytes answer) {
         FieldReader in = new FieldReader(answer);
-        if (answer.size() < HEAD_BYTES || in.int32() != MAGIC) {
+        if (answer.size() < HEAD_BYTES || in.int32() != MemberAddresses.ROSTER_MAGIC) {
             return Optional.empty();
         }
         long clusterId = in.int64();

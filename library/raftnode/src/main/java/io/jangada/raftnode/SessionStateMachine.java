@@ -7,7 +7,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
 import io.jangada.raftnode.loops.Interrupts;
-import io.jangada.raftnode.sessions.RowChanges;
+import io.jangada.raftnode.sessions.ChangedRows;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionRows;
 import io.jangada.raftnode.sessions.SessionTable;
@@ -107,7 +107,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     /* A command that fails may have staged half of its effects, so the whole batch fails with it. */
     private List<SessionAnswer<R>> stageAndCommit(StagedStateMachine<R> staged,
             List<Command> batch) {
-        RowChanges changes = new RowChanges();
+        ChangedRows changes = new ChangedRows();
         List<SessionAnswer<R>> answers = new ArrayList<>(batch.size());
         try {
             maybeLoad(staged);

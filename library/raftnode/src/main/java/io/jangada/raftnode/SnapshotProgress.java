@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import java.util.OptionalLong;
+
 /** How far a step of a snapshot had come when you called {@link RaftNode#snapshotProgress}. Immutable. */
 public interface SnapshotProgress {
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+
 /**
  * A state machine with its own storage that a {@link SessionStateMachine} can wrap. It applies a batch in two steps: it stages each command,
  * and then commits all of them together with the changes of the session table. So after a crash, the storage has both a command's effects

@@ -10,6 +10,7 @@ import io.jangada.raft.model.EntryId;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+
 /** The form in which state machines store their position. */
 class AppliedStateTest {
     private static final AppliedState JOINT = new AppliedState(new EntryId(2, 9),

@@ -7,7 +7,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -148,7 +148,8 @@ final class ApplyLagTest {
     /** Gives the leader more than it accepts, for {@code span} or until it no longer leads. Returns the member that leads then. */
     private long overload(Duration span) {
         for (long i = span.dividedBy(STEP); i > 0 && cluster.leader() == leader; i--) {
-            assertThat(cluster.node(leader).inbox().receive(new Message.Propose(9, leader, large)))
+            assertThat(cluster.node(leader).running().inbox()
+                    .receive(new Message.Propose(9, leader, large)))
                     .isTrue();
             cluster.loops.runFor(STEP);
         }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.host.Turns;
+import io.jangada.raftnode.host.SharedLimits;
+import io.jangada.raftnode.storage.FairScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,10 +48,10 @@ final class ApplyThreadsTest {
     @Test
     void backlogsReachTheSharedLimitOnlyIfTheyHoldAllThreads() throws IOException {
         start(3, 1);
-        Turns turns = cluster.node(1).votingGroup().parts().host().turns();
+        FairScheduler turns = SharedLimits.scheduler(cluster.node(1).running());
 
         for (int stuck = 1; stuck <= 3; stuck++) {
-            turns.newPlace().addApplying(2 * Turns.APPLYING_BYTES_MAX);
+            turns.newFlow().addApplying(2 * FairScheduler.APPLYING_BYTES_MAX);
             tryForASecond(cluster.node(1).propose(LINE));
         }
 

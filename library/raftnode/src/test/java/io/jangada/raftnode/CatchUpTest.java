@@ -4,7 +4,7 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,7 +115,7 @@ final class CatchUpTest {
         awaitEqual();
         assertThat(snapshots).isOne();
         assertThat(cluster.leader()).isEqualTo(leader);
-        assertThat(GroupCondition.of(cluster.node(leader)::addObserver).unreadableNanos())
+        assertThat(GroupInternals.of(cluster.node(leader)).unreadableNanos())
                 .isPresent();
     }
 

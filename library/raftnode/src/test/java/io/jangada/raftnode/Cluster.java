@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.network.Courier;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
@@ -175,7 +175,7 @@ final class Cluster {
 
     /** The size of the member's log in memory. */
     long logBytes(long id) {
-        return node(id).votingGroup().parts().storage().bytes();
+        return node(id).running().voting().storage().bytes();
     }
 
     Journal journal(long id) {

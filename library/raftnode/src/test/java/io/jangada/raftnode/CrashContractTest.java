@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /** The promises of {@link StateMachine} are enough: a machine that keeps only those loses nothing in a crash, and applies no call twice. */
 class CrashContractTest {
 

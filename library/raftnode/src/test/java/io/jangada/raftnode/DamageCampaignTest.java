@@ -153,7 +153,7 @@ class DamageCampaignTest {
                 trial.restart(damaged);
                 trial.check();
                 trial.cluster.await(
-                        () -> trial.cluster.node(damaged).votingGroup().votingRight().votes(),
+                        () -> trial.cluster.node(damaged).status().votes(),
                         "a vote");
                 repaired++;
             } catch (IOException refused) {

@@ -3,7 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,8 +71,8 @@ class EditedMembersTest {
             assertThat(lines.beginningWith("there are two groups of this number")).hasSize(1);
         }
         cluster.loops.runFor(Duration.ofMinutes(1));
-        assertThat(GroupCondition.of(cluster.node(1)::addObserver).hasHeardRival())
+        assertThat(GroupInternals.of(cluster.node(1)).hasHeardRival())
                 .as("long after the other leader was refused").isTrue();
-        assertThat(GroupCondition.of(cluster.node(2)::addObserver).hasHeardRival()).isFalse();
+        assertThat(GroupInternals.of(cluster.node(2)).hasHeardRival()).isFalse();
     }
 }

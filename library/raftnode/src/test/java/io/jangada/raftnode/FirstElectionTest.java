@@ -23,15 +23,15 @@ class FirstElectionTest {
     @Test
     void theOnlyVoterCampaignsUntilItLeads() {
         FirstElection election = election(10, true);
-        election.look(0, 0, ConfState.ofVoters(List.of(1L)));
-        election.look(1, 0, ConfState.ofVoters(List.of(1L)));
+        election.tick(0, 0, ConfState.ofVoters(List.of(1L)));
+        election.tick(1, 0, ConfState.ofVoters(List.of(1L)));
         assertThat(counts.campaigns).isEqualTo(2);
         counts.follows = false;
-        election.look(2, 0, ConfState.ofVoters(List.of(1L)));
+        election.tick(2, 0, ConfState.ofVoters(List.of(1L)));
         assertThat(counts.campaigns).isEqualTo(2);
         counts.follows = true;
-        election.look(2, 1, ConfState.ofVoters(List.of(1L)));
-        election.look(3, 0, ConfState.ofVoters(List.of(1L)));
+        election.tick(2, 1, ConfState.ofVoters(List.of(1L)));
+        election.tick(3, 0, ConfState.ofVoters(List.of(1L)));
         assertThat(counts.campaigns).isEqualTo(2);
         assertThat(counts.ticks).isZero();
     }
@@ -39,16 +39,16 @@ class FirstElectionTest {
     @Test
     void oneOfThreeSkipsTheTimeoutOnceItReachesAMajority() {
         FirstElection election = election(10, true);
-        election.look(0, 0, THREE);
+        election.tick(0, 0, THREE);
         connected.add(9L);
-        election.look(1, 0, THREE);
+        election.tick(1, 0, THREE);
         assertThat(counts.ticks).isZero();
         connected.add(3L);
-        election.look(2, 0, THREE);
+        election.tick(2, 0, THREE);
         assertThat(counts.ticks).isEqualTo(8);
         assertThat(counts.campaigns).isZero();
-        election.look(3, 0, THREE);
-        election.look(4, 0, THREE);
+        election.tick(3, 0, THREE);
+        election.tick(4, 0, THREE);
         assertThat(counts.ticks).isEqualTo(8);
     }
 
@@ -56,17 +56,17 @@ class FirstElectionTest {
     void theFirstOfThoseThatReachEachOtherCampaignsOnceATickLater() {
         FirstElection first = election(2, 10, true);
         connected.add(3L);
-        first.look(0, 0, THREE);
+        first.tick(0, 0, THREE);
         assertThat(counts.campaigns).isZero();
-        first.look(1, 0, THREE);
-        first.look(2, 0, THREE);
+        first.tick(1, 0, THREE);
+        first.tick(2, 0, THREE);
         assertThat(counts.campaigns).isEqualTo(1);
 
         connected.add(1L);
         FirstElection second = election(2, 10, true);
-        second.look(0, 0, THREE);
-        second.look(1, 0, THREE);
-        second.look(2, 0, THREE);
+        second.tick(0, 0, THREE);
+        second.tick(1, 0, THREE);
+        second.tick(2, 0, THREE);
         assertThat(counts.campaigns).isEqualTo(1);
     }
 
@@ -74,9 +74,9 @@ class FirstElectionTest {
     void aLeaderThatIsHeardInTimeIsNotChallenged() {
         connected.add(3L);
         FirstElection election = election(10, true);
-        election.look(0, 0, THREE);
-        election.look(1, 3, THREE);
-        election.look(2, 0, THREE);
+        election.tick(0, 0, THREE);
+        election.tick(1, 3, THREE);
+        election.tick(2, 0, THREE);
         assertThat(counts.campaigns).isZero();
     }
 
@@ -118,19 +118,19 @@ class FirstElectionTest {
     void aLongTimeoutIsSkippedInParts() {
         FirstElection election = election(102, true);
         connected.add(2L);
-        election.look(0, 0, THREE);
+        election.tick(0, 0, THREE);
         assertThat(counts.ticks).isEqualTo(64);
-        election.look(1, 0, THREE);
+        election.tick(1, 0, THREE);
         assertThat(counts.ticks).isEqualTo(100);
     }
 
     @Test
     void nothingIsSkippedWithALeaderOrLateOrByALearnerOrWhenOff() {
         connected.add(2L);
-        election(10, true).look(1, 2, THREE);
-        election(10, true).look(51, 0, THREE);
-        election(10, true).look(1, 0, ConfState.ofVoters(List.of(2L, 3L)));
-        election(10, false).look(1, 0, THREE);
+        election(10, true).tick(1, 2, THREE);
+        election(10, true).tick(51, 0, THREE);
+        election(10, true).tick(1, 0, ConfState.ofVoters(List.of(2L, 3L)));
+        election(10, false).tick(1, 0, THREE);
         assertThat(counts.ticks).isZero();
         assertThat(counts.campaigns).isZero();
     }

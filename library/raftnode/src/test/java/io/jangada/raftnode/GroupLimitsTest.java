@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.trace.internal.Inside;
 import java.io.IOException;
@@ -90,7 +90,7 @@ class GroupLimitsTest {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         long follower = leader % 3 + 1;
-        GroupCondition condition = GroupCondition.of(cluster.node(follower)::addObserver);
+        GroupInternals condition = GroupInternals.of(cluster.node(follower));
         List<CompletableFuture<Inside>> during = new ArrayList<>();
         cluster.loops.loop("test", thrown -> {
             throw new AssertionError(thrown);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.membership.Fence;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +69,7 @@ class GroupSplitTest {
         Hosts hosts = new Hosts(3);
         hosts.host(1).create(CHILD, 0, half());
         hosts.host(2).create(CHILD, 0, half());
-        try (LogLines lines = new LogLines(Fence.class)) {
+        try (LogLines lines = new LogLines("io.jangada.raftnode.membership.Fence")) {
             hosts.begin(2, 1, 2, 3);
             hosts.write(1, 2, "own");
             hosts.pause();

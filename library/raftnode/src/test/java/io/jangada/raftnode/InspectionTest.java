@@ -4,7 +4,7 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.ElectionStep.Kind;
 import io.jangada.raftnode.trace.internal.Inside;
@@ -38,7 +38,7 @@ class InspectionTest {
     }
 
     private Inside inside(long member) {
-        return cluster.result(GroupCondition.of(cluster.node(member)::addObserver).inside());
+        return cluster.result(GroupInternals.of(cluster.node(member)).inside());
     }
 
     private EntryId propose(long member) {

@@ -3,7 +3,6 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
@@ -16,9 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -96,22 +93,6 @@ final class InterruptingCodeTest {
 
         assertThat(called).contains("StateMachine.apply", "encode");
         assertThat(leaks).isEmpty();
-    }
-
-    /** Answerers run there, and so do the tasks of a node loop that sleeps. */
-    @Test
-    void theThreadOfTheNetworkIsShared() throws Exception {
-        HostNetwork network = HostNetwork.of(RaftHost.builder(7, 1, Path.of("/member"))
-                .loops(cluster.loops).random(new SplittableRandom(1))
-                .listen(List.of(new HostPort("127.0.0.1", 0))));
-        try {
-            assertThat(Objects.requireNonNull(network.own()).submit(() -> {
-                Interrupts.clearAfter(Thread.currentThread()::interrupt);
-                return Thread.interrupted();
-            }).get()).isFalse();
-        } finally {
-            network.close();
-        }
     }
 
     private void useEverything() throws IOException {

@@ -17,6 +17,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.protocol.internal.Skips;
+import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.raftnode.recovery.VotingRight;
 import java.time.Duration;
@@ -85,7 +86,7 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()),
-                List.of(), 1, GroupSet.NONE, 0, Skips.NONE, true, false, false)
+                List.of(), 1, GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE)
                 .encode();
     }
 
@@ -337,7 +338,7 @@ class IntroductionsTest {
     @Test
     void aRunThatIsNotRememberedMeansLostData() {
         answer(COPY, false);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
         listener.messages.clear();
         run(Duration.ofSeconds(2));
         assertThat(listener.messages).isNotEmpty().last()

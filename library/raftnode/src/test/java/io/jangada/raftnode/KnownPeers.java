@@ -51,6 +51,12 @@ final class KnownPeers implements Network {
     }
 
     @Override
+    public void forgetPeer(long peer) {
+        addresses.remove(peer);
+        network.forgetPeer(peer);
+    }
+
+    @Override
     public void start(NetworkListener listener) throws ListenException {
         network.start(listener);
     }

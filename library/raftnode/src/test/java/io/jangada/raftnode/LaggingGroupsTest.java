@@ -10,10 +10,11 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raftnode.host.SnapshotSlots;
-import io.jangada.raftnode.host.Turns;
-import io.jangada.raftnode.host.WalClient;
-import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.host.SharedLimits;
+import io.jangada.raftnode.snapshots.SnapshotSlots;
+import io.jangada.raftnode.storage.FairScheduler;
+import io.jangada.raftnode.storage.WalClient;
+import io.jangada.raftnode.storage.WalWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +39,9 @@ final class LaggingGroupsTest {
     @Test
     void aBusyApplyLoopGetsNoMoreEntriesThanItsLimit() throws IOException {
         Cluster cluster = start(1);
-        Turns.Place other = led.getFirst().node().votingGroup().parts().host().turns().newPlace();
-        other.addApplying(Turns.APPLYING_BYTES_MAX);
+        FairScheduler.Flow other = SharedLimits.scheduler(led.getFirst().node().running())
+                .newFlow();
+        other.addApplying(FairScheduler.APPLYING_BYTES_MAX);
 
         List<CompletableFuture<ProposalResult<Integer>>> results = led.stream()
                 .map(one -> one.node().propose(Journal.line("line"))).toList();
@@ -56,8 +58,9 @@ final class LaggingGroupsTest {
     @Test
     void entriesCountUntilTheyAreAppliedOrTheirGroupFails() throws IOException {
         Cluster cluster = start(1);
-        Turns.Place other = led.getFirst().node().votingGroup().parts().host().turns().newPlace();
-        other.addApplying(Turns.APPLYING_BYTES_MAX - 1);
+        FairScheduler.Flow other = SharedLimits.scheduler(led.getFirst().node().running())
+                .newFlow();
+        other.addApplying(FairScheduler.APPLYING_BYTES_MAX - 1);
         List<Boolean> hadRoom = new ArrayList<>();
         led.get(0).journal().whenNextApplied(() -> hadRoom.add(other.mayApply()));
         led.get(1).journal().whenNextApplied(() -> {
@@ -80,7 +83,7 @@ final class LaggingGroupsTest {
             led.add(cluster.startGroup(host, group, GroupStart.NEW,
                     isPersistent ? new Journal().keepState() : new Journal()));
         }
-        SnapshotSlots slots = led.getFirst().node().votingGroup().parts().host().snapshotSlots();
+        SnapshotSlots slots = SharedLimits.snapshotSlots(led.getFirst().node().running());
         LongStream.rangeClosed(101, 104).forEach(other -> slots.take(other, () -> {}));
         for (int i = 0; i < 5; i++) {
             led.forEach(one -> cluster.result(one.node().propose(Journal.line("line"))));
@@ -131,12 +134,12 @@ final class LaggingGroupsTest {
         cluster.succeed(led.getFirst().node().propose(Journal.line(LARGE)));
         cluster.loops.runFor(Duration.ofSeconds(1));
         RaftNode<Integer> follower = cluster.node(2);
-        WalWriter writer = follower.votingGroup().parts().host().writer();
+        WalWriter writer = follower.running().host().writer();
         assertThat(writer.waitingBytes()).isZero();
         RaftStatus now = follower.status();
         Entry entry = new Entry(now.term(), now.last().index() + 1, EntryType.NORMAL,
                 Bytes.wrap(new byte[1 << 20]));
-        Function<List<Entry>, Boolean> takes = entries -> follower.inbox().receive(
+        Function<List<Entry>, Boolean> takes = entries -> follower.running().inbox().receive(
                 new Message.AppendRequest(1, 2, now.term(), now.last(), entries, now.commit()));
         assertThat(takes.apply(List.of(entry))).isTrue();
 

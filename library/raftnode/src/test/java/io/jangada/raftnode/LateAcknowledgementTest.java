@@ -7,8 +7,8 @@ import io.jangada.network.Network;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -45,7 +45,7 @@ class LateAcknowledgementTest {
      * entry is committed if {@code commit} is 2.
      */
     private static Message append(long leader, long term, long written, long commit) {
-        return new Message.AppendRequest(leader, 1, term, GroupParts.BOOTSTRAP,
+        return new Message.AppendRequest(leader, 1, term, Generations.BOOTSTRAP,
                 List.of(entry(written)), commit);
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.internal.LazyGroup;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class LazinessTest {
     private static final Duration PAUSE = Duration.ofMillis(1);
     private static final Duration TICK = Duration.ofMillis(100);
 
-    private final Map<Long, LazyGroup> groups = new TreeMap<>();
+    private final Map<Long, GroupInternals> groups = new TreeMap<>();
     private final List<Message> sent = new ArrayList<>();
     private Cluster cluster;
     private long leader;
@@ -41,7 +41,8 @@ class LazinessTest {
         other = follower % 3 + 1;
         cluster.loops.runFor(Duration.ofSeconds(1));
         for (long id = 1; id <= 3; id++) {
-            LazyGroup group = LazyGroup.of(cluster.node(id)::addObserver,
+            GroupInternals group = GroupInternals.of(cluster.node(id));
+            group.mayApplyLate(
                     command -> !command.equals(Journal.line("urgent")));
             group.lazy(true);
             groups.put(id, group);

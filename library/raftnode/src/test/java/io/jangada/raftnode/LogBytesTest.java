@@ -3,7 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.host.LogMemory;
+import io.jangada.raftnode.storage.LogMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

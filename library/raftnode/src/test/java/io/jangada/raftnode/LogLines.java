@@ -28,7 +28,7 @@ final class LogLines extends Handler implements AutoCloseable {
         this(logging.getName());
     }
 
-    private LogLines(String name) {
+    LogLines(String name) {
         logger = Logger.getLogger(name);
         logger.addHandler(this);
     }

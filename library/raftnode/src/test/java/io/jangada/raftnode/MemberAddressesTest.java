@@ -7,8 +7,8 @@ import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raftnode.membership.AddressFile;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
 import java.nio.ByteBuffer;
@@ -63,9 +63,9 @@ class MemberAddressesTest {
     @Test
     void aRosterSurvivesItsEncoding() {
         Roster roster = new Roster(7, List.of(new Member(1, List.of()), FOURTH));
-        assertThat(Roster.decode(roster.encode())).contains(roster);
+        assertThat(Roster.decode(MemberAddresses.encodeRoster(roster))).contains(roster);
         assertThat(Roster.decode(Bytes.utf8("what is no roster at all"))).isEmpty();
-        assertThat(Roster.decode(roster.encode().slice(0, 30))).isEmpty();
+        assertThat(Roster.decode(MemberAddresses.encodeRoster(roster).slice(0, 30))).isEmpty();
     }
 
     @Test

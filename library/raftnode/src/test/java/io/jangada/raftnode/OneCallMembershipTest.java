@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raftnode.membership.GroupPeers;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ class OneCallMembershipTest {
         cluster.node(gone).addObserver(new RaftObserver() {
             @Override
             public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
-                if (!GroupPeers.ids(confState).contains(gone)) {
+                if (!AppliedMembership.ids(confState).contains(gone)) {
                     cluster.disk(last).crash();
                 }
             }

@@ -8,7 +8,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
@@ -79,7 +79,7 @@ class RejoinTest {
     private static void awaitRejoin(Cluster cluster, long id) {
         cluster.await(() -> cluster.node(id).status().confState().learners().contains(id),
                 "member " + id + " is a learner");
-        cluster.await(() -> cluster.node(id).votingGroup().votingRight().votes(),
+        cluster.await(() -> cluster.node(id).status().votes(),
                 "member " + id + " votes again");
         assertThat(cluster.node(id).status().confState()).isEqualTo(ConfState
                 .ofVoters(cluster.running.keySet().stream().sorted().toList()));
@@ -106,7 +106,7 @@ class RejoinTest {
         Cluster cluster = new Cluster(3, builder -> builder);
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
         cluster.start(2, GroupStart.NEW);
         cluster.awaitLeader();
     }
@@ -249,7 +249,7 @@ class RejoinTest {
         cluster.crash(1);
         cluster.disks.put(1L, new MemoryDisk());
         cluster.start(1, GroupStart.JOIN);
-        cluster.await(() -> cluster.node(1).votingGroup().votingRight().votes()
+        cluster.await(() -> cluster.node(1).status().votes()
                 && cluster.node(1).status().confState().voters().size() == 3, "votes again");
         awaitEqual(cluster);
     }
@@ -266,9 +266,9 @@ class RejoinTest {
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
         assertThat(cluster.node(1).status().confState().voters()).hasSize(3);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
         cluster.loses = parcel -> false;
-        cluster.await(() -> cluster.node(1).votingGroup().votingRight().votes(), "the others tell");
+        cluster.await(() -> cluster.node(1).status().votes(), "the others tell");
     }
 
     /**
@@ -327,7 +327,8 @@ class RejoinTest {
             }
         };
         assertThat(cluster.node(1)
-                .inbox().receive(new Message.VoteRequest(2, 1, 9, new EntryId(8, 99), false)))
+                .running().inbox()
+                .receive(new Message.VoteRequest(2, 1, 9, new EntryId(8, 99), false)))
                 .isTrue();
         cluster.loops.runFor(Duration.ofMillis(1));
         assertThat(granted).isEmpty();
@@ -363,7 +364,7 @@ class RejoinTest {
         startOn(cluster, 1, new MemoryDisk());
         cluster.await(() -> cluster.node(1).status().confState().learners().contains(1L),
                 "a learner");
-        cluster.await(() -> cluster.node(1).votingGroup().votingRight().votes(), "votes again");
+        cluster.await(() -> cluster.node(1).status().votes(), "votes again");
         cluster.await(() -> cluster.result(cluster.node(cluster.awaitLeader())
                 .transferLeadership(1)) instanceof TransferResult.Transferred, "it leads");
         for (long id = 5; id > 1; id--) {
@@ -406,8 +407,8 @@ class RejoinTest {
                     .hasSizeBetween(1, 3);
         }
         assertThat(cluster.running.keySet())
-                .map(id -> GroupCondition.of(cluster.node(id)::addObserver))
-                .anyMatch(GroupCondition::isUnelectable).anyMatch(GroupCondition::hasLostData);
+                .map(id -> GroupInternals.of(cluster.node(id)))
+                .anyMatch(GroupInternals::isUnelectable).anyMatch(GroupInternals::hasLostData);
         assertThat(cluster.leader()).isZero();
     }
 
@@ -546,11 +547,11 @@ class RejoinTest {
         }
         cluster.startGroup(2, 2, GroupStart.NEW);
         cluster.startGroup(3, 2, GroupStart.NEW);
-        cluster.await(() -> cluster.node(1).votingGroup().votingRight().votes(), "repaired");
+        cluster.await(() -> cluster.node(1).status().votes(), "repaired");
 
         RaftNode<Integer> second = cluster.startGroup(1, 2, GroupStart.NEW).node();
         cluster.await(() -> second.status().confState().learners().contains(1L), "a learner");
-        cluster.await(() -> second.votingGroup().votingRight().votes(), "votes again");
+        cluster.await(() -> second.status().votes(), "votes again");
     }
 
     /**
@@ -614,11 +615,11 @@ class RejoinTest {
         startOn(cluster, wiped, new MemoryDisk());
         cluster.await(() -> cluster.node(wiped).status().confState().learners().contains(wiped),
                 "a learner");
-        cluster.await(() -> cluster.node(wiped).votingGroup().votingRight().votes(), "votes again");
+        cluster.await(() -> cluster.node(wiped).status().votes(), "votes again");
 
         cluster.start(late, GroupStart.NEW);
         assertThat(cluster.loops.runUntil(
-                () -> !cluster.node(wiped).votingGroup().votingRight().votes(), WHILE)).isFalse();
+                () -> !cluster.node(wiped).status().votes(), WHILE)).isFalse();
         awaitEqual(cluster);
         cluster.crash(wiped);
         cluster.start(wiped, GroupStart.NEW);
@@ -627,7 +628,7 @@ class RejoinTest {
 
     private static void awaitVoteAtOnce(Cluster cluster, long id) {
         assertThat(cluster.loops.runUntil(
-                () -> cluster.node(id).votingGroup().votingRight().votes(), Duration.ofMillis(300)))
+                () -> cluster.node(id).status().votes(), Duration.ofMillis(300)))
                 .isTrue();
     }
 
@@ -723,7 +724,7 @@ class RejoinTest {
 
         awaitRejoin(cluster, wiped);
         assertThat(cluster.loops.runUntil(
-                () -> !cluster.node(wiped).votingGroup().votingRight().votes(),
+                () -> !cluster.node(wiped).status().votes(),
                 Duration.ofSeconds(9)))
                 .isFalse();
     }
@@ -747,7 +748,7 @@ class RejoinTest {
             cluster.stop(other);
         }
         propose(cluster, "last", 1);
-        cluster.await(() -> cluster.node(wiped).votingGroup().votingRight().votes(), "votes again");
+        cluster.await(() -> cluster.node(wiped).status().votes(), "votes again");
     }
 
     @Test
@@ -855,7 +856,7 @@ class RejoinTest {
         cluster.disk(1).flipBit(SEGMENT, 700, 3);
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
 
         cluster.start(2, GroupStart.JOIN);
         cluster.start(3, GroupStart.JOIN);
@@ -939,7 +940,7 @@ class RejoinTest {
         cluster.disk(damaged).flipBit(SEGMENT, 700, 3);
         cluster.start(damaged, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(damaged).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(damaged).status().votes()).isFalse();
     }
 
     /**
@@ -964,7 +965,7 @@ class RejoinTest {
         startOn(cluster, 1, new MemoryDisk());
         cluster.start(2, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
     }
 
     /**
@@ -985,7 +986,7 @@ class RejoinTest {
         cluster.hub.cut(1, 2);
         startOn(cluster, 1, new MemoryDisk());
         cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(1).votingGroup().votingRight().votes()).isFalse();
+        assertThat(cluster.node(1).status().votes()).isFalse();
 
         cluster.hub.heal();
         cluster.hub.connect(1, 2);
@@ -1010,7 +1011,7 @@ class RejoinTest {
 
         RaftStatus alone = cluster.node(leader).status();
         assertThat(alone.last().index()).isGreaterThan(alone.commit());
-        assertThat(cluster.node(leader).votingGroup().parts().durable())
+        assertThat(cluster.node(leader).running().voting().storage().durable())
                 .isEqualTo(new EntryId(alone.term(), alone.commit()));
     }
 }

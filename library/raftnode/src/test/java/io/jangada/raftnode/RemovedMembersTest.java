@@ -4,7 +4,10 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.membership.HostPeers;
+import io.jangada.network.Network;
+import io.jangada.raftnode.peers.AddressBook;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.wal.disk.MemoryDisk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,8 +44,10 @@ class RemovedMembersTest {
      */
     @Test
     void nobodyHasLeftBeforeAllGroupsOfTheDiskHaveStarted() {
-        HostPeers peers = new HostPeers(new LoopbackHub().join(1, Runnable::run), 1,
-                new MemoryDisk(), Path.of("/member/peers"));
+        Network network = new LoopbackHub().join(1, Runnable::run);
+        Peers peers = new Peers(1, network, new AddressBook(1, network,
+                AddressFile.ofHost(new MemoryDisk(), Path.of("/member/peers")), Runnable::run),
+                () -> 0);
         peers.expect(7);
         peers.start(1, Set.of(1L, 2L, 3L));
         peers.leave(1, 2);

@@ -7,6 +7,7 @@ import io.jangada.network.HostPort;
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
 import io.jangada.network.NetworkListener;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -29,12 +30,12 @@ class RosterLimitTest {
         RaftHost host = RaftHost.builder(CLUSTER, 1, Path.of("/member")).disk(new MemoryDisk())
                 .network(networkThatRecordsItsListener()).loops(loops).open();
         Roster longest = startGroup(host, 1, ROSTER_BYTES_MAX);
-        startGroup(host, 2, ROSTER_BYTES_MAX + 1);
         loops.runFor(Duration.ofSeconds(3));
 
         NetworkListener asked = listeners.getFirst();
 
         assertThat(asked.roster(1).flatMap(Roster::decode)).contains(longest);
+        startGroup(host, 2, ROSTER_BYTES_MAX + 1);
         assertThat(asked.roster(2)).isEmpty();
     }
 
@@ -53,7 +54,7 @@ class RosterLimitTest {
 
     private static Roster startGroup(RaftHost host, long group, int rosterBytes)
             throws IOException {
-        int otherBytes = withHostName("h").encode().size() - 1;
+        int otherBytes = MemberAddresses.encodeRoster(withHostName("h")).size() - 1;
         Roster roster = withHostName("h".repeat(rosterBytes - otherBytes));
         host.start(
                 GroupConfig.builder(group, GroupStart.NEW, roster.members()).build(),

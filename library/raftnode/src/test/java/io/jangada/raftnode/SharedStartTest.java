@@ -65,7 +65,7 @@ class SharedStartTest {
             cluster.startGroup(1, group, GroupStart.NEW);
         }
 
-        assertThat(node.votingGroup().parts().host().writer().stored(group).lastIndex())
+        assertThat(node.running().host().writer().stored(group).lastIndex())
                 .isPositive();
     }
 

@@ -136,5 +136,4 @@ final class StalledForces implements EventLoops {
             }
         }
     }
-
 }

@@ -10,7 +10,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalVersionException;
@@ -110,7 +110,7 @@ class UpgradeTest {
         cluster.loops.runFor(Duration.ofMillis(100));
 
         Bytes later = Bytes.wrap(new byte[]{2, 0, 0});
-        two.send(GROUP, new Message.AppendRequest(2, 1, 9, GroupParts.BOOTSTRAP,
+        two.send(GROUP, new Message.AppendRequest(2, 1, 9, Generations.BOOTSTRAP,
                 List.of(new Entry(9, 2, EntryType.NORMAL, later)), 2));
         cluster.loops.runFor(Duration.ofMillis(100));
 

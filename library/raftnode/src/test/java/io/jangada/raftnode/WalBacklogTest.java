@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.HardState;
-import io.jangada.raftnode.host.Instruments;
-import io.jangada.raftnode.host.WalClient;
-import io.jangada.raftnode.host.WalWriter;
+import io.jangada.raftnode.storage.WalClient;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.raftnode.trace.Instruments;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;

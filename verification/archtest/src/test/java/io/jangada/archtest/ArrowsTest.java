@@ -17,6 +17,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -131,7 +132,8 @@ class ArrowsTest {
 
     @Test
     void partsOfRaftnodeDoNotUseTheClassesThatWireThem() {
-        noClasses().that().resideInAPackage("io.jangada.raftnode.*..").should()
+        noClasses().that().resideInAPackage("io.jangada.raftnode.*..").and()
+                .doNotBelongToAnyOf(GroupInternals.class).should()
                 .dependOnClassesThat(belongToAnyOf(RaftHost.class, RaftHostBuilder.class,
                         RaftNode.class, Membership.class, Session.class))
                 .check(House.CLASSES);

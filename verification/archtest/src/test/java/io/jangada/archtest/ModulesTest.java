@@ -27,6 +27,11 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** The library on the module path. */
 class ModulesTest {
     static final Set<String> MODULES = ModulePath.MODULES;
+    /** The server may be on the class path, so every program sees these. */
+    private static final Set<String> FOR_THE_SERVER = Set.of("io.jangada.wal.internal",
+            "io.jangada.network.internal", "io.jangada.network.files.internal",
+            "io.jangada.network.pem.internal", "io.jangada.raftnode.internal",
+            "io.jangada.raftnode.trace.internal", "io.jangada.raftnode.wire.internal");
 
     @ParameterizedTest
     @FieldSource("MODULES")
@@ -35,8 +40,9 @@ class ModulesTest {
                 .reference().descriptor();
         assertThat(descriptor.isAutomatic()).isFalse();
         assertThat(descriptor.isOpen()).isFalse();
-        assertThat(descriptor.exports()).as("internal packages that every program can use")
-                .noneMatch(export -> Jars.isInternal(export.source()) && !export.isQualified());
+        assertThat(descriptor.exports().stream().map(ModuleDescriptor.Exports::source)
+                .filter(Jars::isInternal)).as("exported internal packages")
+                .isSubsetOf(FOR_THE_SERVER);
     }
 
     /** Whoever requires the module can name every type in the signatures of what it exports. */

@@ -2,17 +2,11 @@
 package io.jangada.simulation;
 
 import io.jangada.raft.storage.CompactedException;
-import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.storage.GroupStorage;
-import java.lang.reflect.Method;
 
 /** Counts the bytes of the log that a process holds in memory, and checks them against their limit. */
 final class HeldEntries {
-    /**
-     * The library's API does not expose these sizes, so the simulator reaches them by reflection.
-     */
-    private static final Method GROUP = group();
     /**
      * The pages that a member reads back may take a quarter of the limit, and each page may exceed
      * its share by one entry.
@@ -21,27 +15,9 @@ final class HeldEntries {
 
     private HeldEntries() {}
 
-    private static Method group() {
-        try {
-            Method group = RaftNode.class.getDeclaredMethod("votingGroup");
-            group.setAccessible(true);
-            return group;
-        } catch (ReflectiveOperationException changed) {
-            throw new IllegalStateException(changed);
-        }
-    }
-
-    private static GroupStorage storage(RaftNode<?> node) {
-        try {
-            return ((VotingGroup) GROUP.invoke(node)).parts().storage();
-        } catch (ReflectiveOperationException changed) {
-            throw new IllegalStateException(changed);
-        }
-    }
-
     /** Call this between two tasks of the member. */
     static void check(SimulatedMember member, LogLimits limits) {
-        GroupStorage storage = storage(member.node());
+        GroupStorage storage = (GroupStorage) GroupInternals.of(member.node()).storage();
         long max = limits.memoryBytes();
         if (storage.bytes() > max) {
             check(member, "committed entries", committedBytes(storage), max);

@@ -3,7 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.internal.LazyGroup;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.time.Duration;
 
 /**
@@ -18,12 +18,14 @@ final class LazySpells {
 
     static void start(long seed, RaftNode<?> node, EventLoop loop) {
         if (Chance.of(seed, "laziness").once(3)) {
-            next(LazyGroup.of(node::addObserver, command -> true), loop,
+            GroupInternals group = GroupInternals.of(node);
+            group.mayApplyLate(command -> true);
+            next(group, loop,
                     Chance.of(seed, "laziness of member " + node.status().memberId()));
         }
     }
 
-    private static void next(LazyGroup group, EventLoop loop, Chance chance) {
+    private static void next(GroupInternals group, EventLoop loop, Chance chance) {
         group.lazy(!chance.once(3));
         loop.schedule(() -> next(group, loop, chance), chance.nanos(SHORT, LONG));
     }

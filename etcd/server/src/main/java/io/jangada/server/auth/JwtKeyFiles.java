@@ -5,7 +5,6 @@ import io.jangada.network.pem.internal.KeyDecoder;
 import io.jangada.network.pem.internal.PemBlock;
 import io.jangada.network.pem.internal.PemFile;
 import io.jangada.server.config.ConfigException;
-import io.jangada.server.internal.modules.LibraryExports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -25,9 +24,6 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /** Chooses the keys for JSON web tokens from PEM files. If a file has several keys, the last one counts. Thread-safe; the methods block. */
 final class JwtKeyFiles {
-    static {
-        LibraryExports.request();
-    }
 
     private JwtKeyFiles() {}
 

@@ -2,7 +2,6 @@
 package io.jangada.server.config;
 
 import io.jangada.network.files.internal.Denial;
-import io.jangada.server.internal.modules.LibraryExports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -29,10 +28,6 @@ import org.yaml.snakeyaml.error.YAMLException;
  * @param unknown keys that are not flags; like etcd, the member ignores them
  */
 public record ConfigFile(Map<String, String> values, List<String> unknown) {
-
-    static {
-        LibraryExports.request();
-    }
 
     private static final String CLIENT_TLS = "client-transport-security";
     private static final String PEER_TLS = "peer-transport-security";

@@ -2,7 +2,6 @@
 package io.jangada.server.config;
 
 import io.jangada.network.HostPort;
-import io.jangada.server.internal.modules.LibraryExports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,10 +63,6 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         Duration warningApplyDuration, boolean strictReconfigCheck, int maxLearners,
         AuthConfig auth, HttpConfig http, CompactionPace compactionPace,
         TlsConfig tls, ClientLimits limits, CorruptionConfig corruption, Bootstrap bootstrap) {
-
-    static {
-        LibraryExports.request();
-    }
 
     /** etcd's default quota, 2 GiB. */
     public static final long DEFAULT_QUOTA_BYTES = 2L << 30;

@@ -6,7 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.network.Network;
 import io.jangada.raftnode.Answerer;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ConsoleMode;
@@ -74,7 +74,7 @@ public final class Console {
      */
     public Answerer attach(LocalMember member, Network network, Answerer others) {
         MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get(),
-                GroupCondition.of(member.node()::addObserver));
+                GroupInternals.of(member.node()));
         figures = own;
         member.node().addObserver(events);
         return ClusterFigures.answerer(own, others);

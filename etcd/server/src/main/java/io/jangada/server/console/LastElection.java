@@ -7,7 +7,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.reflect.TypeToken;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.server.internal.protocol.ServerQuestion;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * @param group has this member's steps
  * @param peers asks the other members
  */
-record LastElection(LocalMember member, GroupCondition group, Peers peers) {
+record LastElection(LocalMember member, GroupInternals group, Peers peers) {
 
     private static final Type STEPS = TypeToken.getParameterized(List.class, ElectionStep.class)
             .getType();

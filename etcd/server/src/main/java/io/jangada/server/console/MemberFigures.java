@@ -8,7 +8,7 @@ import io.jangada.network.PeerStats;
 import io.jangada.raft.Status;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * @param group looks inside the member's group
  */
 record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
-        Supplier<JsonObject> health, GroupCondition group) {
+        Supplier<JsonObject> health, GroupInternals group) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -7,7 +7,6 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.modules.LibraryExports;
 import io.jangada.server.leader.LeaderAnswer.Again;
 import io.jangada.server.leader.LeaderAnswer.Changed;
 import io.jangada.server.leader.LeaderAnswer.Failed;
@@ -24,9 +23,6 @@ import java.util.OptionalLong;
 
 /** Encodes a {@link LeaderAnswer}: one byte for the outcome, and then its value. The type is released, so there will be no further outcomes. */
 final class LeaderAnswers {
-    static {
-        LibraryExports.request();
-    }
 
     private static final int AGAIN = 1;
     private static final int NO_LEASE = 2;

@@ -16,6 +16,7 @@ import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionAnswer;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.internal.RemoteSessions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ final class ServedGroup<R> {
         this.results = results;
         this.queries = queries;
         node.status(); // Opens a prepared host, which would otherwise put the observer off.
-        sessions = RemoteSessions.of(node::addObserver);
+        sessions = GroupInternals.of(node).sessions();
     }
 
     RaftNode<?> node() {

@@ -270,21 +270,26 @@ public final class TcpNetwork implements Network {
 
     @Override
     public synchronized void removePeer(long peer) {
-        addresses.remove(peer);
         removed.add(peer);
         if (removed.size() > REMOVED_MAX) {
             removed.remove(removed.iterator().next());
         }
         refused = Set.copyOf(removed);
+        forgetPeer(peer);
+        if (acceptor != null) {
+            acceptor.disconnect(peer, "the peer was removed from the cluster");
+        }
+    }
+
+    @Override
+    public synchronized void forgetPeer(long peer) {
+        addresses.remove(peer);
         PeerLink link = links.get(peer);
         if (link != null) {
             var fewer = copyOfLinks();
             fewer.remove(peer);
             links = fewer;
             var ignored = link.close();
-        }
-        if (acceptor != null) {
-            acceptor.disconnect(peer, "the peer was removed from the cluster");
         }
     }
 

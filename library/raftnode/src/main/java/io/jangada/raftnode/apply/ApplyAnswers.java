@@ -11,11 +11,18 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.ProposalResult;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.Observers;
+import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.storage.WalWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -26,14 +33,15 @@ import java.util.concurrent.CompletableFuture;
  * Reports the results of the apply loop to the proposers, the core and the observers. Called by the
  * apply loop.
  *
- * @param parts the group
  * @param votingGroup the group's recovery
  * @param node changes its configuration, and learns what is applied
  * @param proposer has this member's proposals and changes of membership
  * @param lost ends the proposals that a later term has passed
  * @param <R> the result of a command
  */
-public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node node,
+public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, Observers observers,
+        GroupStorage storage, Snapshots snapshots, WalWriter writer, VotingGroup votingGroup,
+        Node node,
         Proposer<R> proposer, LostProposals lost) implements EntryApplier.Listener<R> {
 
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
@@ -52,14 +60,14 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
                     answer(entries.get(i), results.get(i));
                 }
             } finally {
-                proposer.endAnswers(node);
+                proposer.endAnswers();
             }
         }
     }
 
     private void answer(Entry entry, R result) {
         Bytes sealed = entry.data();
-        if (Envelope.proposer(sealed) == parts.memberId()) {
+        if (Envelope.proposer(sealed) == group.memberId()) {
             proposer.commands().end(Envelope.sequence(sealed),
                     new ProposalResult.Applied<>(entry.id(), result));
         }
@@ -68,22 +76,24 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     @Override
     public void putIntoForce(EntryId id, ConfChange change, EntryApplier.ConfChangeDone inForce) {
         votingGroup.beforeChange(ConfChangeEntries.plain(change));
-        parts.nodeLoop().execute(() -> changeCore(id, change, inForce));
+        loop.execute(() -> changeCore(id, change, inForce));
     }
 
     /*
      * This must run on the node loop. Otherwise, the core could send messages by the new membership
-     * before the standing has it.
+     * before the group has it.
      */
     private void changeCore(EntryId id, ConfChange change, EntryApplier.ConfChangeDone inForce) {
         CompletableFuture<?> unusedEnd = node.applyConfChange(change)
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
-                        parts.standing().confState(id.index(), result);
+                        loop.handle(new GroupEvent.MembershipChanged(id.index(), result,
+                                MemberAddresses.decode(ConfChangeEntries.plain(change).context()),
+                                false));
                         votingGroup.votingRight().checkAnswers();
-                        parts.applyLoop().execute(() -> inForce.inForce(result));
+                        applyLoop.execute(() -> inForce.inForce(result));
                     } else {
-                        parts.failed().accept(failure);
+                        loop.fail(failure);
                     }
                 });
     }
@@ -91,42 +101,41 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
     @Override
     public void membershipApplied(EntryId id, ConfChange change, ConfState result) {
         ConfChangeEntries.envelope(change)
-                .filter(envelope -> envelope.proposer() == parts.memberId())
+                .filter(envelope -> envelope.proposer() == group.memberId())
                 .ifPresent(envelope -> proposer.changes().end(envelope.sequence(),
                         new MembershipResult.Changed(id, result)));
         /* If all members crash and forget that this change is committed, they need a quorum of the voters before it. One of those may
          * be gone by then, although the present voters have a quorum. */
-        parts.host().writer().forceCommits();
+        writer.forceCommits();
         ConfChange plain = ConfChangeEntries.plain(change);
         votingGroup.afterChange(plain);
-        parts.peers().changed(result, MemberAddresses.decode(plain.context()), parts.standing());
-        parts.standing().tell(one -> one.membershipChanged(result, Optional.of(plain)));
+        observers.tell(one -> one.membershipChanged(result, Optional.of(plain)));
     }
 
     @Override
     public void done(List<StorageApply> applies, long index) {
-        applies.forEach(apply -> parts.host().applyPool().dealtWith(apply.entries().size()));
-        parts.nodeLoop().execute(() -> {
+        applies.forEach(apply -> applyLoop.dealtWith(apply.entries().size()));
+        loop.execute(() -> {
             long bytes = 0;
             for (StorageApply apply : applies) {
                 node.step(apply.done());
                 lost.applied(apply.entries().getLast().term());
-                parts.storage().applied(apply.entries());
+                storage.applied(apply.entries());
                 bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
             }
-            parts.storage().pack(index);
-            parts.snapshots().applied(index, bytes);
+            storage.pack(index);
+            snapshots.applied(index, bytes);
         });
     }
 
     @Override
     public void restored(AppliedState at) {
-        parts.nodeLoop().execute(() -> {
+        loop.execute(() -> {
             lost.unseenTo(at.index());
             lost.applied(at.last().term());
         });
-        parts.standing().tell(one -> one.restored(at));
-        parts.standing().tell(one -> one.membershipChanged(at.confState(), Optional.empty()));
+        observers.tell(one -> one.restored(at));
+        observers.tell(one -> one.membershipChanged(at.confState(), Optional.empty()));
     }
 
     @Override
@@ -137,9 +146,9 @@ public record ApplyAnswers<R>(GroupParts parts, VotingGroup votingGroup, Node no
 
     @Override
     public void skipped(EntryId id) {
-        parts.nodeLoop().execute(() -> lost.unseenTo(id.index()));
-        LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + parts.config().group()
-                + " member=" + Long.toHexString(parts.memberId()) + " index=" + id.index()
+        loop.execute(() -> lost.unseenTo(id.index()));
+        LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + group.id()
+                + " member=" + Long.toHexString(group.memberId()) + " index=" + id.index()
                 + " term=" + id.term());
     }
 }

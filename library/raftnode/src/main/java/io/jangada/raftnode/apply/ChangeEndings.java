@@ -1,16 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.apply;
 
+import io.jangada.network.Network;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
-import io.jangada.raft.RaftTracer;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.protocol.internal.RefusalReason;
 import java.util.List;
@@ -33,19 +32,11 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
      * refusal only to its tracer. If another member proposed the change, it gets a message. Called by
      * the node loop.
      *
-     * @param parts the group
      * @param changes this member's changes of membership
-     * @param atLimit runs when the core refuses a proposal at its limit on uncommitted bytes
      */
-    public record Refusals(GroupParts parts, PendingProposals<MembershipResult> changes,
-            Runnable atLimit) implements RaftTracer {
-        @Override
-        public void uncommittedLimitReached() {
-            atLimit.run();
-        }
-
-        @Override
-        public void confChangeRefused(ConfChange change, TrackerConfig inForce,
+    public record Refusals(Group group, Network network,
+            PendingProposals<MembershipResult> changes) {
+        public void refused(ConfChange change,
                 ConfChangeRefusal refusal) {
             ConfChangeEntries.envelope(change).ifPresent(envelope -> refuse(envelope, refusal));
         }
@@ -57,14 +48,14 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
                 case ConfChangeRefusal.NotJoint ignored -> false;
                 case ConfChangeRefusal.Impossible ignored -> false;
             };
-            if (envelope.proposer() == parts.memberId()) {
+            if (envelope.proposer() == group.memberId()) {
                 changes.end(envelope.sequence(),
                         new MembershipResult.Invalid(mayRetry, explain(refusal)));
             } else {
-                ProposalsRefused message = new ProposalsRefused(parts.config().group(), mayRetry
+                ProposalsRefused message = new ProposalsRefused(group.id(), mayRetry
                         ? RefusalReason.CHANGE_PENDING
                         : RefusalReason.CHANGE_IMPOSSIBLE, List.of(envelope.sequence()));
-                parts.host().network().sendNote(envelope.proposer(), message.encode());
+                network.sendNote(envelope.proposer(), message.encode());
             }
         }
 

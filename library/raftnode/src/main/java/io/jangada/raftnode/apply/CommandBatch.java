@@ -4,7 +4,7 @@ package io.jangada.raftnode.apply;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.internal.FrozenList;
 import io.jangada.raftnode.Command;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;

@@ -7,9 +7,9 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.protocol.internal.RefusalReason;
 import java.util.List;
@@ -39,7 +39,7 @@ public record Forwarded(long group, long member, Network network, Executor loop,
      * Refuses the commands in {@code proposed} and notifies their proposer. This member leads, but
      * refuses commands because of full disks. Any thread.
      *
-     * @param why the reason from {@link Standing#refusal}
+     * @param why the reason from {@link GroupStatus#refusal}
      * @return the proposed changes of membership, for which there is room; empty if there are
      *     none
      */

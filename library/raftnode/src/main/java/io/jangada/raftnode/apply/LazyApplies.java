@@ -3,11 +3,12 @@ package io.jangada.raftnode.apply;
 
 import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Entry;
+import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.group.Laziness;
 import java.util.List;
 
 /** Decides whether committed entries wake the apply loop. On a {@linkplain Laziness lazy} member, a few wait for the next ones. Node loop. */
-public final class LazyApplies {
+public final class LazyApplies implements GroupPart {
     /**
      * These limits keep the backlog small, so it hardly delays the next entry that a caller waits
      * for.
@@ -49,5 +50,10 @@ public final class LazyApplies {
             waitingBytes = 0;
             applier.wake();
         }
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        flush();
     }
 }

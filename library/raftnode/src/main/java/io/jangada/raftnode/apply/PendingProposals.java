@@ -8,7 +8,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Proposal;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

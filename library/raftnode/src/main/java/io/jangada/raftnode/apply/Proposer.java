@@ -10,15 +10,17 @@ import io.jangada.raft.node.Node;
 import io.jangada.raft.node.Proposal;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.ProposalResult;
-import io.jangada.raftnode.entries.ConfChangeEntries;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.Ticker;
+import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.trace.Instruments;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class Proposer<R> {
-    private final GroupParts parts;
-    private final Ticker ticker;
-    private final BooleanSupplier isStopped;
+public final class Proposer<R> implements GroupPart {
+    private final Group group;
+    private final GroupLoop loop;
+    private final Node node;
+    private final Instruments instruments;
     private final long timeoutTicks;
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
@@ -43,17 +46,18 @@ public final class Proposer<R> {
     private boolean hasEnqueued;
 
     /** @param coreTerm returns the core's term, on the node loop */
-    public Proposer(GroupParts parts, LongSupplier coreTerm, Ticker ticker,
-            BooleanSupplier isStopped) {
-        this.parts = parts;
-        this.ticker = ticker;
-        this.isStopped = isStopped;
-        timeoutTicks = ticker.in(parts.config().proposalTimeout().toNanos());
-        int countMax = parts.config().limits().pendingProposalsMax();
-        commands = new PendingProposals<>(parts.host().random().nextLong(), countMax,
-                new ProposalEndings<>(), parts.standing()::leader, coreTerm);
-        changes = new PendingProposals<>(parts.host().random().nextLong(), countMax,
-                new ChangeEndings(), parts.standing()::leader, coreTerm);
+    public Proposer(Group group, GroupLoop loop, Node node, Instruments instruments,
+            RandomGenerator random, LongSupplier coreTerm) {
+        this.group = group;
+        this.loop = loop;
+        this.node = node;
+        this.instruments = instruments;
+        timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
+        int countMax = group.config().limits().pendingProposalsMax();
+        commands = new PendingProposals<>(random.nextLong(), countMax,
+                new ProposalEndings<>(), () -> group.status().leader(), coreTerm);
+        changes = new PendingProposals<>(random.nextLong(), countMax,
+                new ChangeEndings(), () -> group.status().leader(), coreTerm);
     }
 
     /**
@@ -61,53 +65,53 @@ public final class Proposer<R> {
      *
      * @throws IllegalArgumentException if the command is too large
      */
-    public CompletableFuture<ProposalResult<R>> propose(Node node, Bytes command,
+    public CompletableFuture<ProposalResult<R>> propose(Bytes command,
             Optional<DropReason> refusal) {
         requireNonNull(command, "command");
-        if (command.size() > parts.config().limits().proposalBytesMax()) {
+        if (command.size() > group.config().limits().proposalBytesMax()) {
             throw new IllegalArgumentException("the command has " + command.size()
-                    + " bytes, more than " + parts.config().limits().proposalBytesMax());
+                    + " bytes, more than " + group.config().limits().proposalBytesMax());
         }
         CompletableFuture<ProposalResult<R>> future = new GuardedFuture<>();
-        parts.host().instruments().proposed(parts.config().group(), future);
+        instruments.proposed(group.id(), future);
         long sequence = commands.nextSequence();
         Proposal proposal = refusal.isPresent()
                 ? null
-                : commands.command(Envelope.seal(parts.memberId(), sequence, command), sequence,
-                        future, ticker.now() + timeoutTicks);
+                : commands.command(Envelope.seal(group.memberId(), sequence, command), sequence,
+                        future, loop.now() + timeoutTicks);
         if (proposal == null) {
             future.complete(new ProposalResult.Refused<>(refusal.orElse(DropReason.OVERLOADED),
-                    true, parts.standing().leader()));
+                    true, group.status().leader()));
         } else {
-            submit(node, proposal);
+            submit(proposal);
         }
         return future;
     }
 
     /** Proposes {@code change}. */
-    public CompletableFuture<MembershipResult> propose(Node node, ConfChange change) {
+    public CompletableFuture<MembershipResult> propose(ConfChange change) {
         CompletableFuture<MembershipResult> future = new GuardedFuture<>();
         long sequence = changes.nextSequence();
         Proposal proposal = changes.change(
-                ConfChangeEntries.seal(change, parts.memberId(), sequence), sequence, future,
-                ticker.now() + timeoutTicks);
+                ConfChangeEntries.seal(change, group.memberId(), sequence), sequence, future,
+                loop.now() + timeoutTicks);
         if (proposal == null) {
             future.complete(
-                    new MembershipResult.Refused(DropReason.OVERLOADED, parts.standing().leader()));
+                    new MembershipResult.Refused(DropReason.OVERLOADED, group.status().leader()));
         } else {
-            submit(node, proposal);
+            submit(proposal);
         }
         return future;
     }
 
-    private void submit(Node node, Proposal proposal) {
+    private void submit(Proposal proposal) {
         if (Thread.currentThread() == answering) {
             node.enqueue(proposal);
             hasEnqueued = true;
         } else {
             node.propose(proposal);
         }
-        if (isStopped.getAsBoolean()) { // The group may have ended its open proposals before this one came.
+        if (loop.isStopped()) { // The group may have ended its open proposals before this one came.
             stop();
         }
     }
@@ -120,8 +124,8 @@ public final class Proposer<R> {
         answering = Thread.currentThread();
     }
 
-    /** Lets {@code node} take the proposals that the callbacks have made. Apply loop. */
-    void endAnswers(Node node) {
+    /** Lets the node take the proposals that the callbacks have made. Apply loop. */
+    void endAnswers() {
         answering = null;
         if (hasEnqueued) {
             hasEnqueued = false;
@@ -140,12 +144,19 @@ public final class Proposer<R> {
     }
 
     /** Ends the proposals whose time is over. Node loop. */
-    public void expire(long nowTick) {
+    @Override
+    public void tick(long nowTick) {
         commands.expire(nowTick);
         changes.expire(nowTick);
     }
 
+    @Override
+    public boolean isIdle() {
+        return commands.count() == 0 && changes.count() == 0;
+    }
+
     /** Ends all open proposals. */
+    @Override
     public void stop() {
         commands.stop();
         changes.stop();

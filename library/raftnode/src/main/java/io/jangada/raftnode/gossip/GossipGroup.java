@@ -1,7 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.recovery.VotingGroup;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -13,14 +14,15 @@ import java.util.function.LongFunction;
  * @param wasRemoved finds out with a linearizable read whether a peer was removed: see {@link PeerRemovals}; any thread
  * @param skipped the entries that the state machine does not get
  */
-public record GossipGroup(VotingGroup voting, LongFunction<CompletableFuture<Boolean>> wasRemoved,
+public record GossipGroup(VotingGroup voting, Laziness laziness,
+        LongFunction<CompletableFuture<Boolean>> wasRemoved,
         SkippedEntries skipped) {
 
     long id() {
         return voting.id();
     }
 
-    GroupParts parts() {
-        return voting.parts();
+    Group state() {
+        return voting.group();
     }
 }

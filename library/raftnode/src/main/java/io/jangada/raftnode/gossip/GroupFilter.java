@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that met a condition at the last look. It spares each introduction a walk over all groups. Thread-safe: a concurrent map. */
+/** The groups that met a condition at the last update. It spares each introduction a walk over all groups. Thread-safe: a concurrent map. */
 final class GroupFilter {
     private final Predicate<GossipGroup> condition;
     private final Map<Long, GossipGroup> matches = new ConcurrentSkipListMap<>();
@@ -17,7 +17,7 @@ final class GroupFilter {
     }
 
     /** Tests {@code group} again; it is null if the host no longer has it. */
-    void look(long id, @Nullable GossipGroup group) {
+    void update(long id, @Nullable GossipGroup group) {
         if (group != null && condition.test(group)) {
             matches.put(id, group);
         } else {

@@ -2,24 +2,28 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.network.HostPort;
-import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
-import io.jangada.raftnode.recovery.MemberFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +31,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>{@link PeerRecovery}: has this member or a peer lost data?
- * <li>{@link PeerDisks}: whose disk is full?
+ * <li>{@link PeerHealth}: whose disk is full or hangs, and who applies entries promptly?
  * <li>{@link PeerVersions}: which version of the program do all members know?
  * <li>{@link PeerClocks}: is this member's clock ahead of the others?
  * <li>{@link PeerSkips}: do all members skip the same entries?
  * <li>{@link PeerRemovals}: was a peer removed without knowing it?
- * <li>{@link PeerPace}: which peers apply entries promptly?
  * </ul>
  *
  * <p>A peer gets an introduction first on each connection, then once a second, and after a change that it waits for. While an introduction asks
@@ -45,72 +48,60 @@ import org.jspecify.annotations.Nullable;
 public final class Introductions {
     private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
     private static final int REPEAT_TICKS = 10;
+    private static final int FORMER_GROUPS_TICKS = 50;
 
-    private final HostParts host;
+    private final Peers peers;
+    private final EventLoop nodeLoop;
     private final Consumer<Throwable> failed;
-    private final Map<Long, GossipGroup> groups = new ConcurrentSkipListMap<>();
-    private final LastIntroductions last;
-    private final Recipients recipients;
+    private final Groups<GossipGroup> groups;
     private final PeerRecovery recovery;
-    private final PeerDisks disks;
     private final PeerVersions versions;
     private final PeerClocks clocks;
     private final PeerSkips skips;
     private final PeerRemovals removals;
-    private final PeerPace pace;
-    private final GroupFilter addressed = new GroupFilter(group -> !ownAddresses(group).isEmpty());
-    /** The groups that may have changed since the last look. */
+    private final GroupFilter full = new GroupFilter(
+            group -> group.state().status().isOwnDiskFull());
+    private final GroupFilter lagging = new GroupFilter(group -> group.state().status().lags());
+    private final GroupFilter eager = new GroupFilter(group -> !group.laziness().isLazy());
+    /** The groups that may have changed since the last update. */
     private final NavigableSet<Long> touched = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isFlushQueued = new AtomicBoolean();
     private boolean isAnnouncementQueued;
     private int ticks;
 
     /**
+     * Sends nothing before {@link #start}.
+     *
      * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
-    public Introductions(HostParts host, MemberFile file, int version, Consumer<Throwable> failed) {
-        this.host = host;
+    public Introductions(Peers peers, Groups<GossipGroup> groups, PeerRecovery recovery,
+            PeerRemovals removals, EventLoop nodeLoop, Clock clock,
+            int version, Consumer<Throwable> failed) {
+        this.peers = peers;
+        this.groups = groups;
+        this.recovery = recovery;
+        this.removals = removals;
+        this.nodeLoop = nodeLoop;
         this.failed = failed;
-        last = new LastIntroductions(host.loops().clock());
-        recipients = new Recipients(host);
-        recovery = new PeerRecovery(host, file, last);
-        disks = new PeerDisks(last);
-        versions = new PeerVersions(version, last);
-        clocks = new PeerClocks(host.loops().clock(), last);
-        skips = new PeerSkips(groups, last);
-        removals = new PeerRemovals(host, groups);
-        pace = new PeerPace(groups.values(), host.loops().clock(), last);
+        versions = new PeerVersions(version, peers);
+        clocks = new PeerClocks(clock, peers);
+        skips = new PeerSkips(groups, peers);
     }
 
     /** Starts the ticks. Any thread. */
     public void start() {
-        host.nodeLoop().schedule(this::tick, TICK_NANOS);
+        nodeLoop.schedule(this::tick, TICK_NANOS);
     }
 
-    /** Adds a group that is starting. Its members get a report before the group can acknowledge anything to them. Any thread. */
-    public void addGroup(GossipGroup group) {
-        recovery.addGroup(group.voting());
-        groups.put(group.id(), group);
+    /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
+    public void groupStarted(GossipGroup group) {
+        recovery.groupStarted();
         updateFilters(group.id(), group);
-        group.voting().votingRight().onChange(() -> changed(group.id()));
         changed(group.id());
-        group.parts().members().stream()
-                .filter(id -> id != host.memberId() && !recovery.getsPages(id))
+        group.state().members().stream()
+                .filter(id -> id != peers.memberId() && !recovery.getsPages(id))
                 .forEach(this::introduce);
-    }
-
-    /** Leaves a group that has stopped out of later reports. The peers' promises in it stay. Any thread. */
-    public void removeGroup(long group) {
-        groups.remove(group);
-        recovery.removeGroup(group);
-        changed(group);
-    }
-
-    /** Drops the loss, the peers' promises and their saved logs of a destroyed group. Any thread. */
-    public void forgetGroup(long group) {
-        removeGroup(group);
-        recovery.forgetGroup(group);
     }
 
     /** Looks at {@code group} again, at the next tick or earlier. A group calls this at each of its own ticks. Any thread. */
@@ -118,11 +109,11 @@ public final class Introductions {
         touched.add(group);
     }
 
-    /* Any thread. */
-    private void changed(long group) {
+    /** Reports at once a group that has started, changed or gone. Any thread. */
+    public void changed(long group) {
         touch(group);
         if (isFlushQueued.compareAndSet(false, true)) {
-            host.nodeLoop().execute(() -> {
+            nodeLoop.execute(() -> {
                 isFlushQueued.set(false);
                 flush();
             });
@@ -134,37 +125,39 @@ public final class Introductions {
         for (Long id = touched.pollFirst(); id != null; id = touched.pollFirst()) {
             GossipGroup group = groups.get(id);
             updateFilters(id, group);
-            recipients.look(id, group);
-            recovery.look(id);
+            recovery.update(id);
         }
         recovery.pages().send(recovery::getsPages);
     }
 
     private void updateFilters(long id, @Nullable GossipGroup group) {
-        addressed.look(id, group);
-        disks.look(id, group);
-        skips.look(id, group);
-        pace.look(id, group);
+        full.update(id, group);
+        lagging.update(id, group);
+        skips.update(id, group);
+        eager.update(id, group);
     }
 
     private void tick() {
         ticks++;
-        recipients.dropRemovedStrangers();
-        Set<Long> peers = recipients.all();
-        recovery.tick(peers);
+        Set<Long> recipients = peers.all();
+        recovery.tick(recipients);
         if (ticks % REPEAT_TICKS == 0) {
+            peers.tick();
             recovery.pages().repeat();
         }
+        if (ticks % FORMER_GROUPS_TICKS == 0) {
+            removals.checkFormerGroups();
+        }
         flush();
-        for (long peer : peers) {
+        for (long peer : recipients) {
             Report report = recovery.report(peer);
             if (recovery.trackChange(peer, report) || !report.asks().named().isEmpty()
                     || ticks % REPEAT_TICKS == 0) {
                 send(peer, report);
             }
         }
-        recovery.maybeSave(ticks, recipients);
-        host.nodeLoop().schedule(this::tick, TICK_NANOS);
+        recovery.maybeSave(ticks);
+        nodeLoop.schedule(this::tick, TICK_NANOS);
     }
 
     /**
@@ -173,12 +166,17 @@ public final class Introductions {
      */
     public void announceChange(long group) {
         touch(group);
+        announce();
+    }
+
+    /** Like {@link #announceChange}, for a change of the whole host. */
+    public void announce() {
         if (!isAnnouncementQueued) {
             isAnnouncementQueued = true;
-            host.nodeLoop().execute(() -> {
+            nodeLoop.execute(() -> {
                 isAnnouncementQueued = false;
                 flush();
-                recipients.members().forEach(this::introduce);
+                peers.members().forEach(this::introduce);
             });
         }
     }
@@ -189,30 +187,28 @@ public final class Introductions {
     }
 
     private void send(long peer, Report report) {
-        Introduction introduction = new Introduction(report, ownAddresses(), versions.own(),
-                disks.ownFullGroups(), clocks.ownMillis(), skips.ownFor(peer), pace.ownKeepsUp(),
-                pace.ownIsLazy(), true);
-        host.network().sendNote(peer, introduction.encode());
-    }
-
-    private List<HostPort> ownAddresses() {
-        return addressed.stream().findFirst().map(Introductions::ownAddresses).orElse(List.of());
-    }
-
-    private static List<HostPort> ownAddresses(GossipGroup group) {
-        return group.parts().peers().addresses(group.parts().memberId());
+        long self = peers.memberId();
+        // Before a group starts, the book may have this member's address of the last run.
+        List<HostPort> addresses = groups.isEmpty()
+                ? List.of()
+                : peers.book().member(self).addresses();
+        GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
+                .map(GossipGroup::id).collect(Collectors.toSet()));
+        peers.send(peer, new Introduction(report, addresses, versions.own(), fullDisks,
+                clocks.ownMillis(), skips.ownFor(peer),
+                lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(), true, peers.stalls(self)));
     }
 
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, Introduction introduction, Consumer<PeerMessage> reply) {
         Report report = introduction.report();
         Set<Long> changed = recovery.remember(peer, report);
-        last.put(peer, introduction);
-        host.nodeLoop().execute(() -> {
+        peers.introduced(peer, introduction);
+        nodeLoop.execute(() -> {
             reportsChanged(peer, changed);
-            if (!host.peers().hasLeft(peer)) {
-                recipients.addIfStranger(peer, introduction.addresses(), ticks);
-                removals.check(peer, ticks - recipients.firstTick(peer),
+            if (!peers.isRefused(peer)) {
+                peers.admit(new Member(peer, introduction.addresses()));
+                removals.check(peer,
                         report.isPaged() ? recovery.pages().logsOutside(peer) : report.durable(),
                         reply);
             }
@@ -224,7 +220,7 @@ public final class Introductions {
     /** Handles a page of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, ReportPage page, Consumer<PeerMessage> reply) {
         Set<Long> changed = recovery.remember(peer, page);
-        host.nodeLoop().execute(() -> {
+        nodeLoop.execute(() -> {
             recovery.receivePage(peer, page, reply);
             reportsChanged(peer, changed);
         });
@@ -239,13 +235,13 @@ public final class Introductions {
 
     /** Handles the answer of {@code peer} to an introduction. Any thread. */
     public void receive(long peer, RecoveryAnswer answer) {
-        host.nodeLoop().execute(() -> compare(peer, answer));
+        nodeLoop.execute(() -> compare(peer, answer));
     }
 
     /** Handles the answer of {@code peer} to a page. Any thread. */
     public void receive(long peer, PageAnswer answer) {
         if (recovery.isOwn(answer)) {
-            host.nodeLoop().execute(() -> {
+            nodeLoop.execute(() -> {
                 compare(peer, answer.answer());
                 recovery.pages().receive(peer, answer);
                 flush();
@@ -255,7 +251,7 @@ public final class Introductions {
 
     /** Sends a page to {@code peer}, which lacks some. Any thread. */
     public void pagesWanted(long peer) {
-        host.nodeLoop().execute(() -> {
+        nodeLoop.execute(() -> {
             recovery.pages().wanted(peer);
             flush();
         });
@@ -274,22 +270,14 @@ public final class Introductions {
 
     /* One answer can complete a majority or reveal a loss, and so change the report for every peer. */
     private void sendChangedReports(long answerer) {
-        Set<Long> peers = recipients.members();
-        peers.add(answerer);
-        for (long peer : peers) {
+        Set<Long> recipients = peers.members();
+        recipients.add(answerer);
+        for (long peer : recipients) {
             Report report = recovery.report(peer);
             if (recovery.trackChange(peer, report)) {
                 send(peer, report);
             }
         }
-    }
-
-    public PeerRecovery recovery() {
-        return recovery;
-    }
-
-    public PeerDisks disks() {
-        return disks;
     }
 
     public PeerVersions versions() {
@@ -298,9 +286,5 @@ public final class Introductions {
 
     public PeerClocks clocks() {
         return clocks;
-    }
-
-    public PeerPace pace() {
-        return pace;
     }
 }

@@ -2,7 +2,9 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -15,11 +17,11 @@ public final class PeerClocks {
     private static final long AGE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
     private final Clock clock;
-    private final LastIntroductions last;
+    private final Peers peers;
 
-    PeerClocks(Clock clock, LastIntroductions last) {
+    PeerClocks(Clock clock, Peers peers) {
         this.clock = clock;
-        this.last = last;
+        this.peers = peers;
     }
 
     long ownMillis() {
@@ -27,17 +29,16 @@ public final class PeerClocks {
     }
 
     /** Whether this member's clock is more than {@code limit} ahead of most peers in {@code group} that have recently sent their time. */
-    public boolean isOwnAhead(GroupParts group, Duration limit) {
-        long nowNanos = clock.nanos();
+    public boolean isOwnAhead(Group group, Duration limit) {
         long nowMillis = ownMillis();
         int compared = 0;
         int behind = 0;
         for (long member : group.members()) {
-            var received = last.of(member);
-            if (received != null && received.introduction().wallMillis() != 0
-                    && nowNanos - received.nanos() <= AGE_NANOS_MAX) {
-                long peerMillis = received.introduction().wallMillis()
-                        + TimeUnit.NANOSECONDS.toMillis(nowNanos - received.nanos());
+            Introduction last = peers.introduction(member);
+            if (last != null && last.wallMillis() != 0
+                    && peers.introductionAgeNanos(member) <= AGE_NANOS_MAX) {
+                long peerMillis = last.wallMillis()
+                        + TimeUnit.NANOSECONDS.toMillis(peers.introductionAgeNanos(member));
                 compared++;
                 behind += nowMillis - peerMillis > limit.toMillis() ? 1 : 0;
             }

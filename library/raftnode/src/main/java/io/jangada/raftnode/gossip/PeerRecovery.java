@@ -2,8 +2,11 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
@@ -13,31 +16,29 @@ import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.PagedReports;
+import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
-import io.jangada.raftnode.recovery.Witness;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * Connects recovery to the introductions. A member plays both parts: its {@link LossCheck} asks whether it has lost data, and its
- * {@link Witness} answers the same question for the peers. Belongs to the node loop, unless a method says otherwise.
+ * {@link PromiseLedger} answers the same question for the peers. Belongs to the node loop, unless a method says otherwise.
  */
 public final class PeerRecovery {
     /** The ticks of 100 ms between two saves of the peers' terms and commit indexes. */
     private static final int SAVE_TICKS = 100;
 
-    private final HostParts host;
-    private final LastIntroductions last;
-    private final Map<Long, VotingGroup> groups = new ConcurrentSkipListMap<>();
-    private final Witness witness;
+    private final Peers peers;
+    private final Groups<VotingGroup> groups;
+    private final PromiseLedger ledger;
     private final LossCheck check;
     private final PagedReports pages;
     private final Run run;
@@ -46,45 +47,26 @@ public final class PeerRecovery {
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
 
-    PeerRecovery(HostParts host, MemberFile file, LastIntroductions last) {
-        this.host = host;
-        this.last = last;
-        witness = new Witness(host, file, groups);
-        check = new LossCheck(file, groups, witness, host.loops().clock());
-        pages = new PagedReports(host, file, groups, check, witness);
+    public PeerRecovery(Peers peers, Groups<VotingGroup> groups, MemberFile file,
+            PromiseLedger ledger, Clock clock) {
+        this.peers = peers;
+        this.groups = groups;
+        this.ledger = ledger;
+        check = new LossCheck(file, groups, ledger, clock);
+        pages = new PagedReports(peers, file, groups, check, ledger);
         run = file.saved().run();
     }
 
-    /** Includes {@code group} in reports and answers. Any thread. */
-    void addGroup(VotingGroup group) {
+    /** Counts a start of a group. Any thread. */
+    void groupStarted() {
         startCount.incrementAndGet();
-        keepPromises(group.id());
-        groups.put(group.id(), group);
-    }
-
-    /** Leaves {@code group} out of reports and answers. Any thread. */
-    void removeGroup(long group) {
-        keepPromises(group);
-        groups.remove(group);
-    }
-
-    private void keepPromises(long group) {
-        VotingGroup stopped = groups.get(group);
-        if (stopped != null) {
-            witness.keepPromises(stopped);
-        }
-    }
-
-    /** See {@link Witness#forget}. Any thread. */
-    void forgetGroup(long group) {
-        witness.forget(group);
     }
 
     /** Whether {@code peer} gets pages. It does from the second start of a group on, unless it runs an earlier release. Any thread. */
     boolean getsPages(long peer) {
-        var received = last.of(peer);
+        Introduction last = peers.introduction(peer);
         return startCount.get() > 1
-                && (received == null || received.introduction().knowsManyGroups());
+                && (last == null || last.knowsManyGroups());
     }
 
     PagedReports pages() {
@@ -92,25 +74,25 @@ public final class PeerRecovery {
     }
 
     /** Looks at a group that may have started, changed or gone. */
-    void look(long group) {
-        check.look(group);
-        pages.look(group);
+    void update(long group) {
+        check.update(group);
+        pages.update(group);
     }
 
-    /** Lets 100 ms pass, and stops tracking the reports for all but {@code peers}. */
-    void tick(Set<Long> peers) {
+    /** Lets 100 ms pass, and stops tracking the reports for all but {@code recipients}. */
+    void tick(Set<Long> recipients) {
         check.tick();
         pages.tick();
-        if (startCount.get() <= 1 || !peers.stream().allMatch(this::getsPages)) {
+        if (startCount.get() <= 1 || !recipients.stream().allMatch(this::getsPages)) {
             check.refresh();
         }
-        tracked.keySet().retainAll(peers);
+        tracked.keySet().retainAll(recipients);
     }
 
     /** Saves the peers' terms and commit indexes, if that is due at {@code tick}. */
-    void maybeSave(int tick, Recipients recipients) {
+    void maybeSave(int tick) {
         if (tick % SAVE_TICKS == 0) {
-            witness.save(recipients.members());
+            ledger.save(peers.members());
         }
     }
 
@@ -129,24 +111,24 @@ public final class PeerRecovery {
                 || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses());
     }
 
-    /** See {@link Witness#remember}. The network's thread. */
+    /** See {@link PromiseLedger#remember}. The network's thread. */
     Set<Long> remember(long peer, Report report) {
-        return witness.remember(peer, report);
+        return ledger.remember(peer, report);
     }
 
-    /** See {@link Witness#remember}. The network's thread. */
+    /** See {@link PromiseLedger#remember}. The network's thread. */
     Set<Long> remember(long peer, ReportPage page) {
-        return witness.remember(peer, page);
+        return ledger.remember(peer, page);
     }
 
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.peerKnows(peer, report.known());
-        witness.receiveReport(peer, report, reply);
+        ledger.receiveReport(peer, report, reply);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
         check.peerKnows(peer, page.report().known());
-        witness.receivePage(peer, page, reply);
+        ledger.receivePage(peer, page, reply);
     }
 
     /** Whether {@code answer} is to a page of this run. Any thread. */
@@ -161,7 +143,7 @@ public final class PeerRecovery {
      */
     void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .forEach(group -> Rivals.begunWithout(group.parts(), peer));
+                .forEach(group -> Rivals.begunWithout(group, peer));
         check.receiveAnswer(peer, answer);
         if (!getsPages(peer)) {
             check.refresh();
@@ -189,19 +171,14 @@ public final class PeerRecovery {
         if ((isFromLeader || message instanceof Message.VoteRequest)
                 && group.votingRight().isOnItsOwn()) {
             if (isFromLeader) {
-                var received = last.of(message.from());
-                host.nodeLoop().execute(() -> rivals.heardLeader(group, message.from(),
-                        received == null ? List.of() : received.introduction().addresses()));
+                Introduction last = peers.introduction(message.from());
+                group.loop().executeAlways(() -> rivals.heardLeader(group, message.from(),
+                        last == null ? List.of() : last.addresses()));
             }
             return false;
         }
         return group.acknowledgements().counts(message,
-                witness.lastReport(message.from(), group.id()));
-    }
-
-    /** See {@link Acknowledgements#isIntact}. Any thread. */
-    public boolean isIntact(VotingGroup group, long peer) {
-        return group.acknowledgements().isIntact(peer, witness.lastReport(peer, group.id()));
+                ledger.lastReport(message.from(), group.id()), group.status().confState());
     }
 
     /** See {@link LossCheck#knowsMissingRun}. Any thread. */

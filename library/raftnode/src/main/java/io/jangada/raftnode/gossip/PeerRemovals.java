@@ -2,9 +2,20 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.host.HostParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.FormerGroups;
+import io.jangada.raftnode.peers.Heartbeats;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.Row;
+import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.recovery.VotingGroup;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,60 +25,97 @@ import java.util.function.Consumer;
  *
  * <p>The group keeps no list of removed members. But a peer that has a part of the group's log was once added by a committed change. A
  * linearizable read sees that change and all later ones. If the peer is no member after the read, it was removed. Without the read, this
- * member might not yet have applied the change that adds the peer. Belongs to the node loop.
+ * member might not yet have applied the change that adds the peer.
+ *
+ * <p>If the group has moved away from this host, its {@linkplain FormerGroups last members} show the removal. The group may have added the
+ * peer again since. So this host speaks only if the peer has had no leader in two rounds.
+ *
+ * <p>Belongs to the node loop.
  */
-final class PeerRemovals {
-    /** The ticks of 100 ms before this member judges a peer. If the peer leads a rival group, its heartbeats show that meanwhile. */
-    private static final int WAIT_TICKS = 5;
+public final class PeerRemovals {
+    /** The time before this member judges a stranger. If the peer leads a rival group, its heartbeats show that meanwhile. */
+    private static final Duration WAIT = Duration.ofMillis(500);
 
-    private final HostParts host;
-    private final Map<Long, GossipGroup> groups;
+    private record Orphan(long peer, long group) {}
 
-    PeerRemovals(HostParts host, Map<Long, GossipGroup> groups) {
-        this.host = host;
+    private final Peers peers;
+    private final Groups<GossipGroup> groups;
+    private final FormerGroups former;
+    private final PromiseLedger ledger;
+    private final Heartbeats heartbeats;
+    private Set<Orphan> orphans = Set.of();
+
+    public PeerRemovals(Peers peers, Groups<GossipGroup> groups, FormerGroups former,
+            PromiseLedger ledger, Heartbeats heartbeats) {
+        this.peers = peers;
         this.groups = groups;
+        this.former = former;
+        this.ledger = ledger;
+        this.heartbeats = heartbeats;
     }
 
     /**
      * Checks whether {@code peer} has the log of a group from which it was removed, and tells it if so.
      *
-     * @param knownTicks for how long this member has known the peer
      * @param logs by group, the peer's term and commit index
      */
-    void check(long peer, int knownTicks, Map<Long, EntryId> logs, Consumer<PeerMessage> reply) {
-        if (knownTicks < WAIT_TICKS) {
+    void check(long peer, Map<Long, EntryId> logs, Consumer<PeerMessage> reply) {
+        if (peers.isNewerThan(peer, WAIT)) {
             return;
         }
         new TreeMap<>(logs).forEach((id, log) -> {
             GossipGroup group = groups.get(id);
-            if (group != null && !group.parts().members().contains(peer)
-                    && canJudge(group, peer, log)) {
+            if (group != null && !group.state().members().contains(peer)
+                    && canJudge(group.voting(), peer, log)) {
                 CompletableFuture<?> unusedEnd = group.wasRemoved().apply(peer)
                         .thenAccept(isRemoved -> {
                             if (isRemoved) {
-                                host.nodeLoop().execute(() -> tell(peer, group, reply));
+                                group.voting().loop()
+                                        .executeAlways(() -> tell(peer, group.state(), reply));
                             }
                         });
             }
         });
     }
 
-    /*
-     * Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. And a removed member
-     * gets no more entries. So if the peer is ahead, this member lags or has begun alone, and cannot tell who was removed.
-     */
-    private static boolean canJudge(GossipGroup group, long peer, EntryId log) {
-        return log.index() > 0 && group.parts().fence().isOwn(log.term())
-                && group.voting().votingRight().hasAnswerOf(peer)
-                && log.index() <= group.parts().storage().lastIndex();
+    /* Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. And a removed member
+     * gets no more entries. So if the peer is ahead, this member lags or has begun alone, and cannot tell who was removed. */
+    private static boolean canJudge(VotingGroup group, long peer, EntryId log) {
+        return log.index() > 0 && group.fence().isOwn(log.term())
+                && group.votingRight().hasAnswerOf(peer)
+                && log.index() <= group.storage().lastIndex();
     }
 
     /* The message comes first: a refusal names no group, so a peer with several groups may doubt it. */
-    private void tell(long peer, GossipGroup group, Consumer<PeerMessage> reply) {
-        if (!group.parts().members().contains(peer)) {
-            reply.accept(new PeerMessage.Removed(group.id(),
-                    group.parts().standing().electorate().index()));
-            host.peers().maybeRefuse(peer);
+    private void tell(long peer, Group group, Consumer<PeerMessage> reply) {
+        if (!group.members().contains(peer)) {
+            reply.accept(new PeerMessage.Removed(group.id(), group.status().membership().index()));
+            peers.maybeRefuse(peer);
         }
+    }
+
+    /** Makes one round over the groups that have moved away. */
+    void checkFormerGroups() {
+        Set<Orphan> before = orphans;
+        orphans = new HashSet<>();
+        List<Long> connected = peers.all().stream().filter(peers::isConnected).toList();
+        for (FormerGroups.LastMembers last : former.all()) {
+            for (long peer : connected) {
+                if (isOrphan(peer, last)) {
+                    Orphan orphan = new Orphan(peer, last.group());
+                    orphans.add(orphan);
+                    if (before.contains(orphan)) {
+                        peers.send(peer, new PeerMessage.Removed(last.group(), last.at().index()));
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean isOrphan(long peer, FormerGroups.LastMembers last) {
+        GossipGroup here = groups.get(last.group());
+        return last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())
+                && heartbeats.row(peer, last.group()).state() != Row.State.FOLLOWS
+                && (here == null || !here.state().members().contains(peer));
     }
 }

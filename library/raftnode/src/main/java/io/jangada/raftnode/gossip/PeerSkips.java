@@ -2,6 +2,9 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Skips;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -20,24 +23,24 @@ final class PeerSkips {
     private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the wrong member has"
             + " made a snapshot since, start it with empty directories and GroupStart.JOIN";
 
-    private final Map<Long, GossipGroup> groups;
+    private final Groups<GossipGroup> groups;
     private final GroupFilter skipping = new GroupFilter(
             group -> !group.skipped().skipped().isEmpty());
-    private final LastIntroductions last;
+    private final Peers peers;
 
-    PeerSkips(Map<Long, GossipGroup> groups, LastIntroductions last) {
+    PeerSkips(Groups<GossipGroup> groups, Peers peers) {
         this.groups = groups;
-        this.last = last;
+        this.peers = peers;
     }
 
-    void look(long id, @Nullable GossipGroup group) {
-        skipping.look(id, group);
+    void update(long id, @Nullable GossipGroup group) {
+        skipping.update(id, group);
     }
 
     /** The entries that this member has skipped, and the groups in which it has applied an entry that {@code peer} skipped. Any thread. */
     Skips ownFor(long peer) {
-        var received = last.of(peer);
-        Skips ofPeer = received == null ? Skips.NONE : received.introduction().skips();
+        Introduction last = peers.introduction(peer);
+        Skips ofPeer = last == null ? Skips.NONE : last.skips();
         Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
                 .collect(Collectors.toMap(GossipGroup::id, group -> group.skipped().skipped()));
         Set<Long> disputed = namedIn(ofPeer)
@@ -61,15 +64,15 @@ final class PeerSkips {
         boolean hadDiffered = group.skipped().differs(peer);
         Optional<String> failure = group.skipped().compare(peer,
                 ofPeer.disputed().contains(group.id()), ofPeer.skippedIn(group.id()),
-                group.parts().members().size());
+                group.state().members().size());
         if (failure.isPresent()) {
-            group.parts().failed().accept(new IllegalStateException("group " + group.id() + ": "
+            group.voting().loop().fail(new IllegalStateException("group " + group.id() + ": "
                     + failure.get() + ADVICE));
         } else if (!hadDiffered && group.skipped().differs(peer)) {
             LOGGER.log(
-                    group.parts().standing().level(Level.ERROR, "members skip different entries"),
+                    group.state().level(Level.ERROR, "members skip different entries"),
                     "members differ in the entries that they skip group="
-                            + group.id() + " member=" + Long.toHexString(group.parts().memberId())
+                            + group.id() + " member=" + Long.toHexString(group.state().memberId())
                             + " peer="
                             + Long.toHexString(peer) + ADVICE);
         }

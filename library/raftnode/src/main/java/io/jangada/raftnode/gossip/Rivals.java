@@ -5,7 +5,9 @@ import io.jangada.network.HostPort;
 import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import java.lang.System.Logger;
@@ -25,32 +27,33 @@ final class Rivals {
     private final Set<Long> warned = new TreeSet<>();
 
     /**
-     * Handles the claim of {@code peer} that {@code group} has begun without this member. Stops the group if it is still in its initial
+     * Handles the claim of {@code peer} that the group has begun without this member. Stops the group if it is still in its initial
      * state here.
      */
-    static void begunWithout(GroupParts group, long peer) {
-        if (group.durable().equals(GroupParts.BOOTSTRAP)) {
-            group.failed().accept(
-                    new AlreadyBegunException(group.memberId(), group.config().group(), peer));
+    static void begunWithout(VotingGroup voting, long peer) {
+        Group group = voting.group();
+        if (voting.storage().durable().equals(Generations.BOOTSTRAP)) {
+            voting.loop().fail(
+                    new AlreadyBegunException(group.memberId(), group.id(), peer));
         }
     }
 
-    /** Handles a message from {@code leader}, which listens at {@code addresses}, while this member is on its own in {@code group}. */
-    void heardLeader(VotingGroup group, long leader, List<HostPort> addresses) {
-        GroupParts parts = group.parts();
-        if (group.votingRight().state() == VotingRight.State.LEFT_BEHIND) {
-            parts.failed().accept(new LeftBehindException(parts.memberId(), group.id(),
+    /** Handles a message from {@code leader}, which listens at {@code addresses}, while this member is on its own in the group. */
+    void heardLeader(VotingGroup voting, long leader, List<HostPort> addresses) {
+        Group group = voting.group();
+        if (voting.votingRight().state() == VotingRight.State.LEFT_BEHIND) {
+            voting.loop().fail(new LeftBehindException(group.memberId(), group.id(),
                     new Member(leader, addresses)));
-        } else if (parts.standing().leader() == parts.memberId()
-                && group.votingRight().hasAnswerOf(leader) && warned.add(group.id())) {
-            parts.standing().heardRival();
-            LOGGER.log(parts.standing().level(Level.ERROR, "there are two groups of one number"),
+        } else if (group.leads()
+                && voting.votingRight().hasAnswerOf(leader) && warned.add(group.id())) {
+            voting.loop().handle(new GroupEvent.RivalHeard());
+            LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
                     "there are two groups of this number, and each acknowledges"
                             + " writes: member {1} leads one alone, and member {2} leads members that have"
                             + " begun it anew. Stop those whose writes are to be given up, empty their"
                             + " directories, start them with GroupStart.JOIN, and let the leader add them"
                             + " group={0,number,#}",
-                    group.id(), Long.toHexString(parts.memberId()),
+                    group.id(), Long.toHexString(group.memberId()),
                     Long.toHexString(leader));
         }
     }

@@ -4,7 +4,7 @@ package io.jangada.raftnode.group;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
-import io.jangada.raftnode.entries.Envelope;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

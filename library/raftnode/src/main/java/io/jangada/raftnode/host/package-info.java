@@ -1,6 +1,5 @@
-/**
- * The objects that the groups of a process share: the loops, the network, the measurements, and the writer that forces one log for all of them.
- */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The wiring behind the API. {@code OpenHost} connects the parts of a host, and {@code RunningNode} those of a group. */
 @NullMarked
 package io.jangada.raftnode.host;
 

@@ -16,6 +16,8 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.log.LogTail;
+import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.Wal;

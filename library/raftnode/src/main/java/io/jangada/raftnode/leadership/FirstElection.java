@@ -5,8 +5,8 @@ import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.peers.PeerHealth;
 import java.util.Comparator;
-import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 
 /**
@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
  * cost another election timeout.
  * <li>It then skips most of its first election timeout, because it would now hear an existing
  * leader within a heartbeat.
- * <li>A tick later, the connected voter that is first by {@link #precedence} campaigns. So members
+ * <li>A tick later, the connected voter that is first by {@link NextLeader#precedence} campaigns. So members
  * that start together do not split their votes. If this campaign fails, the others' random timeouts
  * expire. The candidate asks for pre-votes, so it does not disturb a leader that it has not heard
  * yet.
@@ -66,7 +66,7 @@ public final class FirstElection {
     }
 
     private final Core core;
-    private final LongPredicate connected;
+    private final LongPredicate counts;
     private final long member;
     private final long lastTick;
     private int ticksToSkip;
@@ -78,36 +78,24 @@ public final class FirstElection {
      * For a member that has just started.
      *
      * @param member this member's ID
-     * @param connected whether a peer is connected
+     * @param counts see {@link PeerHealth#counts}
      */
-    public FirstElection(GroupConfig config, long member, LongPredicate connected, Core core) {
+    public FirstElection(GroupConfig config, long member, LongPredicate counts, Core core) {
         this.core = core;
-        this.connected = connected;
+        this.counts = counts;
         this.member = member;
         lastTick = (long) TIMEOUTS_MAX * config.electionTimeoutTicks();
         ticksToSkip = config.electionTimeoutTicks() - TICKS_LEFT;
         preVote = config.preVote();
-        precedence = precedence(config.group());
+        precedence = NextLeader.precedence(config.group());
         over = !config.earlyElection();
-    }
-
-    /**
-     * The order in which members should lead. In group 1, it is the order of their IDs. In other
-     * groups it is random, but the same on all members, so that the groups of a few hosts have
-     * different leaders.
-     */
-    public static Comparator<Long> precedence(long group) {
-        return group == 1
-                ? Long::compareUnsigned
-                : Comparator.comparingLong(
-                        id -> new SplittableRandom(31 * group + id).nextLong());
     }
 
     /**
      * Checks whether to skip ticks or to campaign. Called at the start with {@code now} 0, and then
      * at each tick until there is a leader.
      */
-    public void look(long now, long leader, ConfState voters) {
+    public void tick(long now, long leader, ConfState voters) {
         if (over) {
             return;
         }
@@ -150,12 +138,12 @@ public final class FirstElection {
     private boolean isFirst(ConfState voters) {
         return voters.voters().stream()
                 .noneMatch(voter -> precedence.compare(voter, member) < 0
-                        && connected.test(voter));
+                        && counts.test(voter));
     }
 
     private boolean reachesMajority(ConfState voters) {
         long reached = voters.voters().stream()
-                .filter(voter -> voter == member || connected.test(voter)).count();
+                .filter(voter -> voter == member || counts.test(voter)).count();
         return reached > voters.voters().size() / 2;
     }
 }

@@ -1,150 +1,109 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raft.Status;
 import io.jangada.raft.node.Node;
-import io.jangada.raft.tracker.Progress;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership before the member stops, while its disk is full, and while its state machine
- * {@linkplain ApplyLag lags}. The target is the connected voter with most of the log (Raft thesis
- * 3.10), if possible one with room on its disk. A transfer before a stop ends when another member
- * leads, or as soon as no other member could. So members that stop together do not wait for each
- * other. Belongs to the node loop, except {@link #over}.
+ * Gives the leadership to the {@link NextLeader}. A hand-over ends when another member leads, as soon as none could, or after two election
+ * timeouts. So members that stop together do not wait for each other. Belongs to the node loop.
  */
-public final class HandOver {
+public final class HandOver implements GroupPart {
     private static final Logger LOGGER = System.getLogger(HandOver.class.getName());
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
     private final Node node;
-    private final LongPredicate isFull;
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
-    private boolean begun;
+    private final NextLeader next;
+    private @Nullable CompletableFuture<Void> open;
     private long target;
+    private long deadlineTick;
 
-    /** @param isFull whether a peer has reported that its disk is full */
-    public HandOver(GroupParts parts, Node node, LongPredicate isFull) {
-        this.parts = parts;
+    public HandOver(Group group, GroupLoop loop, Node node, NextLeader next) {
+        this.group = group;
+        this.loop = loop;
         this.node = node;
-        this.isFull = isFull;
+        this.next = next;
     }
 
-    /** Completes when the transfer has ended, on the node loop. Any thread. */
-    public CompletableFuture<Void> over() {
-        return over;
+    /** Begins a hand-over, unless one is in progress, and returns its end. If there is nothing to do, the group sleeps on. */
+    public CompletableFuture<Void> begin() {
+        if (open == null && !loop.isStopped() && group.leads() && next.hasCandidate()) {
+            begin(next.choose());
+        }
+        return open == null ? CompletableFuture.completedFuture(null) : open.copy();
     }
 
-    public void begin() {
-        begun = true;
-        look();
+    /** Like {@link #begin()}, for a leader whose disk is full, or whose state machine {@code lags}. */
+    public void giveUp(boolean lags) {
+        if (!lags) {
+            CompletableFuture<?> unusedEnd = begin();
+            return;
+        }
+        long quicker = open == null ? next.chooseQuicker() : 0;
+        if (quicker != 0) {
+            LOGGER.log(group.level(Level.WARNING, "the leader hands over"),
+                    "the leader hands over, because its state machine lags group="
+                            + group.id() + " to=" + Long.toHexString(quicker));
+            begin(quicker);
+        }
     }
 
-    /** Whether no transfer before a stop needs ticks. */
+    private void begin(long to) {
+        open = new CompletableFuture<>();
+        deadlineTick = loop.now() + 2L * group.config().electionTimeoutTicks();
+        loop.wake();
+        transferTo(to);
+    }
+
+    private void transferTo(long to) {
+        target = to;
+        if (to != 0) {
+            node.transferLeader(to, ignored -> {}); // The next leader or the deadline shows the result.
+        }
+    }
+
+    private void advance() {
+        if (open == null) {
+            return;
+        }
+        boolean isPossible = group.leads()
+                ? next.hasCandidate()
+                : group.status().leader() == 0 && next.canLead(target);
+        if (!isPossible || loop.now() >= deadlineTick) {
+            stop();
+        } else if (!next.canLead(target)) {
+            transferTo(next.choose());
+        }
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        advance();
+    }
+
+    @Override
+    public void leaderChanged(long leader) {
+        advance();
+    }
+
+    @Override
     public boolean isIdle() {
-        return !begun || over.isDone();
+        return open == null;
     }
 
-    /** Continues the transfer. Called at each tick, and when the leader has changed. */
-    public void look() {
-        if (isIdle()) {
-            return;
+    @Override
+    public void stop() {
+        CompletableFuture<Void> ended = open;
+        open = null;
+        if (ended != null) {
+            ended.complete(null);
         }
-        long leader = parts.standing().leader();
-        boolean targetIsThere = target != 0 && isConnected(target);
-        if (leader == parts.memberId()) {
-            if (!targetIsThere) {
-                choose();
-            }
-        } else if (leader != 0 || !targetIsThere) {
-            end();
-        }
-    }
-
-    public void end() {
-        over.complete(null);
-    }
-
-    /** Starts a transfer to a member with room on its disk, unless a transfer is in progress. */
-    public void toOneWithRoom() {
-        if (node.status().transferTarget() != 0) {
-            return;
-        }
-        CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(core -> {
-            long next = best(core, peer -> true);
-            if (next != 0 && !isFull.test(next)) {
-                // If the transfer fails, the next tick tries again.
-                node.transferLeader(next, ignored -> {});
-            }
-        });
-    }
-
-    /**
-     * Starts a transfer to a member that keeps up, if such members are a majority and no transfer is in progress. Without a majority, the
-     * others would fall ever further behind a quicker leader.
-     *
-     * @param started runs if the transfer starts
-     */
-    void toOneThatKeepsUp(LongPredicate keepsUp, Runnable started) {
-        CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(core -> {
-            LongPredicate isQuick = peer -> keepsUp.test(peer) && !isFull.test(peer)
-                    && isActiveCandidate(core, peer);
-            if (core.basic().transferTarget() == 0
-                    && parts.standing().isMajority(isQuick)) {
-                long next = best(core, isQuick);
-                LOGGER.log(parts.standing().level(Level.WARNING, "the leader hands over"),
-                        "the leader hands over, because its state machine lags"
-                                + " group=" + parts.config().group() + " to="
-                                + Long.toHexString(next));
-                node.transferLeader(next, ignored -> {});
-                started.run();
-            }
-        });
-    }
-
-    /*
-     * If no voter is active, this waits: after each election timeout, the core counts the active
-     * members from zero, and connected ones soon count again.
-     */
-    private void choose() {
-        CompletableFuture<?> unusedEnd = node.fullStatus().whenComplete((core, failure) -> {
-            target = failure == null ? best(core, peer -> true) : 0;
-            if (target != 0) {
-                node.transferLeader(target, ignored -> {}); // The next look shows the result.
-            } else if (failure != null || core.progress().keySet().stream()
-                    .noneMatch(peer -> isCandidate(core, peer))) {
-                end();
-            }
-        });
-    }
-
-    private long best(Status core, LongPredicate among) {
-        return core.progress().entrySet().stream()
-                .filter(peer -> isActiveCandidate(core, peer.getKey()) && among.test(peer.getKey()))
-                .max(Comparator
-                        .comparing((Map.Entry<Long, Progress> peer) -> !isFull.test(peer.getKey()))
-                        .thenComparingLong(peer -> peer.getValue().match())
-                        .thenComparing(Map.Entry::getKey,
-                                FirstElection.precedence(parts.config().group()).reversed()))
-                .map(Map.Entry::getKey).orElse(0L);
-    }
-
-    private boolean isActiveCandidate(Status core, long peer) {
-        Progress progress = core.progress().get(peer);
-        return progress != null && progress.isRecentActive() && isCandidate(core, peer);
-    }
-
-    private boolean isCandidate(Status core, long peer) {
-        return core.config().isVoter(peer) && peer != parts.memberId() && isConnected(peer);
-    }
-
-    private boolean isConnected(long peer) {
-        return parts.host().network().isConnected(peer);
     }
 }

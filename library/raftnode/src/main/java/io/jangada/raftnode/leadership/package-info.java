@@ -1,6 +1,5 @@
-/**
- * Changes of leadership: an early first election after a start, transfers, and the hand-over before a member stops.
- */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Changes of the leader that this host brings about. {@code NextLeader} chooses the member. */
 @NullMarked
 package io.jangada.raftnode.leadership;
 

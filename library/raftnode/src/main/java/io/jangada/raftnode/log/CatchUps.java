@@ -5,21 +5,25 @@ import io.jangada.raft.tracker.Progress;
 import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.peers.PeerHealth;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for which members a leader keeps its log on the disk (ADR 15): those that lag, until they have made no progress for five minutes.
+ * Decides for which members a leader keeps its log on the disk (ADR 15): those that lag. A member that is there may restore
+ * a snapshot for any time, so only the limit of the disk ends that. A member that is away gets five minutes.
  * Belongs to the node loop.
  */
-final class CatchUps {
+public final class CatchUps {
     static final Duration PATIENCE = Duration.ofMinutes(5);
     /** The default of {@link GroupConfig#catchUpEntries}. */
     private static final long LONG_LOG_ENTRIES = 5_000;
 
     private final Clock clock;
+    private final LongPredicate isReachable;
     /**
      * Whether the user has asked for a short log. The leader then keeps entries only for members
      * that were sent a snapshot.
@@ -30,7 +34,9 @@ final class CatchUps {
     /** A member has had the entries up to {@code index} since {@code nanos}; the index is 0 if the leader does not know it. */
     private record Position(long index, long nanos) {}
 
-    CatchUps(GroupConfig config, Clock clock) {
+    /** @param isReachable see {@link PeerHealth#isReachable} */
+    public CatchUps(GroupConfig config, Clock clock, LongPredicate isReachable) {
+        this.isReachable = isReachable;
         this.clock = clock;
         isShort = config.catchUpEntries() < LONG_LOG_ENTRIES;
     }
@@ -73,7 +79,7 @@ final class CatchUps {
             return isShort ? null : new Position(progress.match(), clock.nanos());
         }
         boolean proceeds = progress.match() > before.index()
-                || progress.state() == ProgressState.SNAPSHOT;
+                || progress.state() == ProgressState.SNAPSHOT || isReachable.test(peer);
         return proceeds
                 ? new Position(Math.max(before.index(), progress.match()), clock.nanos())
                 : before;

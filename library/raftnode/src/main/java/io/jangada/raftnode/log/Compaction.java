@@ -7,7 +7,10 @@ import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotMark;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +21,13 @@ import java.util.function.Consumer;
  * to the node loop.
  */
 final class Compaction {
-    private final GroupParts parts;
-    private final Node node;
+    private final Group group;
+    private final GroupLoop loop;
+    private final GroupStorage storage;
+    private final Snapshots snapshots;
+    private final long diskBytesMax;
     private final CatchUps catchUps;
+    private final Node node;
     private final Consumer<SnapshotMark> cut;
     /** The last durable state. */
     private AppliedState durable = AppliedState.NONE;
@@ -32,11 +39,16 @@ final class Compaction {
     private long appliedBytes;
 
     /** @param cut lets the log begin after a mark */
-    Compaction(GroupParts parts, Node node, Consumer<SnapshotMark> cut) {
-        this.parts = parts;
+    Compaction(Group group, GroupLoop loop, GroupStorage storage, Snapshots snapshots,
+            long diskBytesMax, CatchUps catchUps, Node node, Consumer<SnapshotMark> cut) {
+        this.group = group;
+        this.loop = loop;
+        this.storage = storage;
+        this.snapshots = snapshots;
+        this.diskBytesMax = diskBytesMax;
+        this.catchUps = catchUps;
         this.node = node;
         this.cut = cut;
-        catchUps = new CatchUps(parts.config(), parts.host().loops().clock());
     }
 
     CatchUps catchUps() {
@@ -48,7 +60,7 @@ final class Compaction {
      */
     boolean applied(long bytes) {
         appliedBytes += bytes;
-        return appliedBytes > parts.storage().bytesMax() && appliedBytes > snapshotWorthBytes();
+        return appliedBytes > storage.bytesMax() && appliedBytes > snapshotWorthBytes();
     }
 
     /*
@@ -56,22 +68,22 @@ final class Compaction {
      * the log's room stays for members that lag.
      */
     private long snapshotWorthBytes() {
-        long roomBytes = parts.storage().share().partOf(parts.host().writer().closedBytesMax());
-        return Math.min(parts.snapshots().stateBytes(), roomBytes) / 4;
+        long roomBytes = storage.share().partOf(diskBytesMax);
+        return Math.min(snapshots.stateBytes(), roomBytes) / 4;
     }
 
     /** Records that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
     void durable(AppliedState at, Map<Long, Progress> progress) {
-        long bytesMax = parts.storage().bytesMax();
+        long bytesMax = storage.bytesMax();
         long toMax = Math.min(at.index(), node.status().applied());
         durable = at;
         wanted = Math.min(toMax, Math.max(forced, Math.max(
-                toMax - parts.config().catchUpEntries(),
-                parts.storage().indexBefore(bytesMax / 2))));
-        parts.storage().unloadTo(wanted);
+                toMax - group.config().catchUpEntries(),
+                storage.indexBefore(bytesMax / 2))));
+        storage.unloadTo(wanted);
         appliedBytes = wanted == toMax
                 ? 0
-                : Math.min(parts.storage().bytes(), bytesMax - bytesMax / 8);
+                : Math.min(storage.bytes(), bytesMax - bytesMax / 8);
         compact(progress);
     }
 
@@ -79,31 +91,31 @@ final class Compaction {
     void force(long index) {
         forced = Math.max(forced, index);
         if (wanted >= index) {
-            look();
-        } else if (node.status().applied() > Math.max(wanted, parts.storage().firstIndex() - 1)) {
-            parts.snapshots().makeDurable();
+            compact();
+        } else if (node.status().applied() > Math.max(wanted, storage.firstIndex() - 1)) {
+            snapshots.makeDurable();
         }
     }
 
     /** Removes the entries that lagging members no longer need. */
-    void look() {
-        if (wanted >= parts.storage().firstIndex()) {
+    void compact() {
+        if (wanted >= storage.firstIndex()) {
             CompletableFuture<?> unusedEnd = node.fullStatus()
-                    .thenAccept(core -> parts.nodeLoop().execute(() -> compact(core.progress())));
+                    .thenAccept(core -> loop.execute(() -> compact(core.progress())));
         }
     }
 
     private void compact(Map<Long, Progress> progress) {
-        long from = parts.storage().firstIndex() - 1;
-        long least = parts.standing().isOwnDiskFull() ? Math.max(forced, wanted) : forced;
+        long from = storage.firstIndex() - 1;
+        long least = group.status().isOwnDiskFull() ? Math.max(forced, wanted) : forced;
         long to = catchUps.cutMax(from, wanted, least, progress);
-        long made = parts.snapshots().madeIndex();
+        long made = snapshots.madeIndex();
         if (made > 0 && made >= Math.max(from, least)) {
             to = Math.min(to, made);
         }
         if (to > from) {
             try {
-                cut.accept(new SnapshotMark(new EntryId(parts.storage().term(to), to),
+                cut.accept(new SnapshotMark(new EntryId(storage.term(to), to),
                         durable.confState()));
             } catch (CompactedException | UnavailableException e) {
                 throw new IllegalStateException("an applied entry is missing in the log: " + to, e);

@@ -3,7 +3,6 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.StorageAppend;
-import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Node;
@@ -11,12 +10,18 @@ import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.host.WalClient;
-import io.jangada.raftnode.host.WalWriter;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.Observers;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.snapshots.ReceivedSnapshot;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.storage.WalClient;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotMark;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -30,23 +35,27 @@ import java.util.function.Consumer;
  * into the storage, and the core learns of them, both in the order in which the core submitted
  * them. {@link Compaction} decides which old entries it removes. Belongs to the node
  * loop, except {@link #firstIndex} and the methods of {@link WalClient} and
- * {@link Snapshots.Group}.
+ * {@link Snapshots.Owner}.
  */
-public final class GroupLog implements WalClient, Snapshots.Group {
+public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     private static final Logger LOGGER = System.getLogger(GroupLog.class.getName());
     /** If so many appends are open, further responses are dropped. */
     public static final int OPEN_MAX = 1_000;
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
+    private final Observers observers;
+    private final GroupStorage storage;
+    private final Snapshots snapshots;
+    private final WalWriter writer;
+    private final Timeline timeline;
     private final Node node;
     private final EntryApplier<?> applier;
-    private final FullDisks fullDisks;
     private final Consumer<Message> responses;
     private final Compaction compaction;
     private final QuietTimer quietTimer;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     private boolean restoring;
-    private boolean isBacklogFull;
     /** The number of submitted appends that are not done. */
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
@@ -57,49 +66,63 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     private volatile long firstIndex;
 
     /** @param responses sends the messages that have waited for the disk */
-    public GroupLog(GroupParts parts, Node node, EntryApplier<?> applier, FullDisks fullDisks,
+    public GroupLog(Group group, GroupLoop loop, Observers observers, GroupStorage storage,
+            Snapshots snapshots, WalWriter writer, Timeline timeline, CatchUps catchUps, Node node,
+            EntryApplier<?> applier,
             Consumer<Message> responses) {
         this.responses = responses;
-        this.parts = parts;
+        this.group = group;
+        this.loop = loop;
+        this.observers = observers;
+        this.storage = storage;
+        this.snapshots = snapshots;
+        this.writer = writer;
+        this.timeline = timeline;
         this.node = node;
         this.applier = applier;
-        this.fullDisks = fullDisks;
-        compaction = new Compaction(parts, node, this::cut);
-        parts.storage().pages().readWith(new PageReader(parts, node, compaction::force)::read);
-        parts.storage().place().wakeWith(node::entriesLoaded);
+        compaction = new Compaction(group, loop, storage, snapshots, writer.closedBytesMax(),
+                catchUps, node, this::cut);
+        storage.pages().readWith(new PageReader(group, loop, storage, writer.stored(group.id()),
+                node, compaction::force)::read);
+        storage.flow().wakeWith(node::entriesLoaded);
         // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
-        quietTimer = new QuietTimer(parts, compaction::look, this::trim);
-        parts.storage().appliedTo(applier.index());
+        quietTimer = new QuietTimer(loop, storage, compaction::compact, this::trim);
+        storage.appliedTo(applier.index());
         durableStateIndex = applier.index();
         moveFirstIndex();
     }
 
-    /**
-     * Called at each tick.
-     *
-     * @param applyLags whether the state machine lags. A burst also pushes unapplied entries out of memory, and must not count as a full disk
-     */
-    public void tick(long now, boolean applyLags) {
-        parts.storage().share().join();
+    /** Whether the log is above its limit on the disk, and memory lacks entries that wait for the state machine. */
+    public boolean isOverLimit() {
+        return writer.isOverLimit() && applier.index() + 1 < storage.firstIndexInMemory();
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        storage.share().join();
         quietTimer.set();
-        if (now % parts.config().electionTimeoutTicks() == 0) {
-            compaction.look();
+        if (nowTick % group.config().electionTimeoutTicks() == 0) {
+            compaction.compact();
         }
-        isBacklogFull = applyLags && parts.host().writer().isOverLimit()
-                && applier.index() + 1 < parts.storage().firstIndexInMemory();
-        fullDisks.backlogFull(isBacklogFull);
+    }
+
+    @Override
+    public void stop() {
+        storage.release();
+        snapshots.stop();
     }
 
     /**
      * Whether the log needs no ticks. Entries that it keeps for a member that is away need none: that member wakes the group when it
      * returns, and the log writer does when it needs their room.
      */
+    @Override
     public boolean isIdle() {
-        return openCount == 0 && !isBacklogFull;
+        return openCount == 0;
     }
 
     private void trim() {
-        parts.storage().trim();
+        storage.trim();
         applier.trim();
         durable = new ArrayDeque<>(durable);
     }
@@ -136,12 +159,12 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             snapshotIndex = append.snapshot().index();
         }
         openCount++;
-        HardState before = parts.storage().initialState().hardState();
+        HardState before = storage.initialState().hardState();
         if (openCount == 1 && !WalWriter.needsForce(append, before)) {
-            parts.host().writer().submitCommit(this, append.hardState());
+            writer.submitCommit(this, append.hardState());
             finish(append);
         } else {
-            parts.host().writer().submit(this, append);
+            writer.submit(this, append);
         }
     }
 
@@ -152,20 +175,20 @@ public final class GroupLog implements WalClient, Snapshots.Group {
 
     @Override
     public long group() {
-        return parts.config().group();
+        return group.id();
     }
 
     @Override
     public void buffered(StorageAppend append) {
-        parts.timeline().written(append.entries());
+        timeline.written(append.entries());
     }
 
     @Override
     public void written(List<StorageAppend> appends) {
         for (int i = 0; i < appends.size(); i++) {
-            parts.timeline().forced(appends.get(i).entries());
+            timeline.forced(appends.get(i).entries());
         }
-        parts.nodeLoop().execute(() -> {
+        loop.execute(() -> {
             durable.addAll(appends);
             tellDurable();
         });
@@ -173,17 +196,17 @@ public final class GroupLog implements WalClient, Snapshots.Group {
 
     @Override
     public void diskFull(boolean full) {
-        parts.nodeLoop().execute(() -> fullDisks.logFull(full));
+        loop.submit(new GroupEvent.LogFull(full));
     }
 
     @Override
     public void holdsLog(long index) {
-        parts.nodeLoop().execute(() -> compaction.force(index));
+        loop.execute(() -> compaction.force(index));
     }
 
     @Override
     public void failed(Exception failure) {
-        parts.failed().accept(failure);
+        loop.fail(failure);
     }
 
     /*
@@ -201,19 +224,19 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     }
 
     private void restore(StorageAppend append) {
-        ReceivedSnapshot file = parts.snapshots().take(append.snapshot().id());
+        ReceivedSnapshot file = snapshots.take(append.snapshot().id());
         if (file == null) {
             throw new IllegalStateException(
                     "no file for the snapshot " + append.snapshot().id());
         }
         restoring = true;
-        applier.restore(file, () -> parts.nodeLoop().execute(() -> {
+        applier.restore(file, () -> loop.execute(() -> {
             restoring = false;
-            parts.standing().confState(append.snapshot().index(), append.snapshot().confState());
-            parts.peers().changed(append.snapshot().confState(),
-                    MemberAddresses.decode(append.snapshot().data()), parts.standing());
-            parts.snapshots().restored();
-            parts.snapshots().countFrom(append.snapshot().index());
+            loop.handle(new GroupEvent.MembershipChanged(append.snapshot().index(),
+                    append.snapshot().confState(), MemberAddresses.decode(append.snapshot().data()),
+                    true));
+            snapshots.restored();
+            snapshots.countFrom(append.snapshot().index());
             finish(append);
             tellDurable();
         }));
@@ -223,7 +246,7 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         openCount--;
         if (!append.snapshot().isEmpty()) {
             try {
-                parts.storage().applySnapshot(append.snapshot());
+                storage.applySnapshot(append.snapshot());
             } catch (SnapshotOutOfDateException e) {
                 throw new IllegalStateException("the core accepted an old snapshot", e);
             }
@@ -231,12 +254,12 @@ public final class GroupLog implements WalClient, Snapshots.Group {
             moveFirstIndex();
         }
         if (!append.hardState().isEmpty()) {
-            parts.storage().setHardState(append.hardState());
+            storage.setHardState(append.hardState());
         }
-        parts.storage().append(append.entries());
+        storage.append(append.entries());
         for (int i = 0; i < append.responses().size(); i++) {
             Message response = append.responses().get(i);
-            if (response.to() == parts.memberId()) {
+            if (response.to() == group.memberId()) {
                 node.step(new LocalEvent.Released(response));
             } else {
                 responses.accept(response);
@@ -246,8 +269,8 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     }
 
     private void moveFirstIndex() {
-        firstIndex = parts.storage().firstIndex();
-        parts.snapshots().firstIndex(firstIndex);
+        firstIndex = storage.firstIndex();
+        snapshots.firstIndex(firstIndex);
     }
 
     @Override
@@ -261,23 +284,13 @@ public final class GroupLog implements WalClient, Snapshots.Group {
     }
 
     @Override
-    public ConfState confState() {
-        return parts.standing().confState();
-    }
-
-    @Override
-    public void onNodeLoop(Runnable task) {
-        parts.nodeLoop().execute(task);
-    }
-
-    @Override
     public void durable(AppliedState at, Runnable cut) {
         CompletableFuture<?> unusedEnd = node.fullStatus()
-                .thenAccept(core -> parts.nodeLoop().execute(() -> {
+                .thenAccept(core -> loop.execute(() -> {
                     durableStateIndex = Math.max(durableStateIndex, at.index());
                     compaction.durable(at, core.progress());
                     cut.run();
-                    parts.standing().tell(one -> one.snapshotTaken(at));
+                    observers.tell(one -> one.snapshotTaken(at));
                 }));
     }
 
@@ -295,15 +308,15 @@ public final class GroupLog implements WalClient, Snapshots.Group {
         if (mark.index() < snapshotIndex) {
             return; // A snapshot is on its way to the disk, and will remove these entries.
         }
-        parts.storage().compact(mark.index());
-        parts.host().writer().mark(this, mark);
+        storage.compact(mark.index());
+        writer.mark(this, mark);
         moveFirstIndex();
         LOGGER.log(Level.DEBUG, "log cut group={0,number,#} first={1}", group(), firstIndex);
     }
 
     @Override
     public void notWritten(Exception failure) {
-        parts.standing().tell(one -> one.snapshotFailed(failure));
+        observers.tell(one -> one.snapshotFailed(failure));
     }
 
     @Override

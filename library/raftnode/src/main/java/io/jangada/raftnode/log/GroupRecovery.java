@@ -10,19 +10,19 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
-import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.LogMemory;
-import io.jangada.raftnode.host.Turns;
-import io.jangada.raftnode.membership.Generations;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.storage.LogMemory;
+import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
@@ -79,64 +79,62 @@ public final class GroupRecovery {
      */
     public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
 
+    private record Host(WalWriter writer, Losses losses, LogLevels levels) {}
+
     private static final long PAGE_BYTES = 1 << 20;
 
     private final GroupConfig config;
     private final StateMachine<?> machine;
     private final SnapshotStore snapshots;
     private final LogWriter marks;
-    private final SlabPool slabs;
-    private final LogMemory logMemory;
-    private final Turns turns;
     private final StoredGroup stored;
     /** Null without a host. */
-    private final @Nullable HostParts host;
+    private final @Nullable Host host;
     /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
     private boolean owesMark;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
 
-    public GroupRecovery(GroupConfig config, StateMachine<?> machine, HostParts host,
-            LogWriter marks) {
-        this(config, machine, host.snapshots(), host.writer().stored(config.group()), marks,
-                host, host.slabs(), host.logMemory(), host.turns());
+    /** For a group that starts on an open host. */
+    public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
+            LogWriter marks, WalWriter writer, Losses losses, LogLevels levels) {
+        this(config, machine, snapshots, writer.stored(config.group()), marks,
+                new Host(writer, losses, levels));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            StoredGroup stored, LogWriter marks, @Nullable HostParts host, SlabPool slabs,
-            LogMemory logMemory, Turns turns) {
+            StoredGroup stored, LogWriter marks, @Nullable Host host) {
         this.config = config;
         this.machine = machine;
         this.snapshots = snapshots;
         this.stored = stored;
         this.marks = marks;
         this.host = host;
-        this.slabs = slabs;
-        this.logMemory = logMemory;
-        this.turns = turns;
     }
 
     /** Like {@link #recover}, without a host. {@code config} names only this member, so no log is reset. */
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
-        return new GroupRecovery(config, machine, snapshots, stored, marks, null,
-                new SlabPool(0), new LogMemory(PAGE_BYTES, () -> 1),
-                new Turns(Runnable::run, Runnable::run, peer -> false))
-                .recover(() -> Snapshot.EMPTY);
+        var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
+                config.limits().logBytesMax(), new LogMemory(PAGE_BYTES, () -> 1),
+                new FairScheduler(Runnable::run, Runnable::run, peer -> false).newFlow());
+        return new GroupRecovery(config, machine, snapshots, stored, marks, null).recover(storage,
+                null);
     }
 
     /**
      * Reads the disk, and makes the state machine match the log.
      *
-     * @param source the storage's snapshots for lagging followers
+     * @param storage is empty, and gets the log
+     * @param running null without a host
      * @throws IOException if the disk fails, or if state and log do not match and no other
      *     member can help
      */
-    public Recovered recover(SnapshotSource source) throws IOException {
+    public Recovered recover(GroupStorage storage, @Nullable Snapshots running) throws IOException {
         readLog();
         AppliedState applied = machine.recover();
-        if (source instanceof Snapshots running) {
+        if (running != null) {
             applied = running.recoverFiles(machine, applied, mark.id());
         }
         if (mark.index() == 0 && hardState.isEmpty()) {
@@ -151,7 +149,7 @@ public final class GroupRecovery {
                     + applied.last() + ", but the log ends at index "
                     + lastIndex + ": one of the two is an older copy");
         }
-        GroupStorage storage = storage(applied, source);
+        fill(storage, applied);
         if (owesMark
                 && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
             rewrite(false, mark);
@@ -163,9 +161,9 @@ public final class GroupRecovery {
     private void maybeBegin(AppliedState applied) throws IOException {
         boolean mayQueue = host != null && host.writer().hasGroups() && config.members().size() > 1;
         if (applied.index() == 0 && config.start() == GroupStart.NEW) {
-            moveTo(false, new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers()));
+            moveTo(false, new SnapshotMark(Generations.BOOTSTRAP, initialMembers()));
             owesMark = true;
-        } else if (mayQueue && applied.last().equals(GroupParts.BOOTSTRAP)
+        } else if (mayQueue && applied.last().equals(Generations.BOOTSTRAP)
                 && applied.confState().voters().size() > 1) {
             moveTo(false, new SnapshotMark(applied.last(), applied.confState()));
             owesMark = true;
@@ -267,7 +265,7 @@ public final class GroupRecovery {
                     + "this one: restore all of its directories from one backup");
         }
         LOGGER.log(
-                host.instruments().levels().of(Level.ERROR, "log and state do not match",
+                host.levels().of(Level.ERROR, "log and state do not match",
                         config.group()),
                 flaw + ". The other members repair this one");
         host.losses().add(config.group());
@@ -276,7 +274,7 @@ public final class GroupRecovery {
         } else {
             rewrite(true,
                     config.start() == GroupStart.NEW && Generations.range(hardState.term()) == 0
-                            ? new SnapshotMark(GroupParts.BOOTSTRAP, initialMembers())
+                            ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
                             : SnapshotMark.NONE);
         }
     }
@@ -307,9 +305,7 @@ public final class GroupRecovery {
      * The storage must have the configuration at the last applied entry, because later changes are
      * applied again.
      */
-    private GroupStorage storage(AppliedState applied, SnapshotSource source) throws IOException {
-        var storage = new GroupStorage(source, slabs, config.limits().logBytesMax(), logMemory,
-                turns.newPlace());
+    private void fill(GroupStorage storage, AppliedState applied) throws IOException {
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(
@@ -324,6 +320,5 @@ public final class GroupRecovery {
         while (storage.lastIndex() < lastIndex) {
             storage.appendRecovered(stored.read(storage.lastIndex() + 1, PAGE_BYTES));
         }
-        return storage;
     }
 }

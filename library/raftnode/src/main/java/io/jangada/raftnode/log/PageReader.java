@@ -3,7 +3,10 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.node.Node;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -16,7 +19,8 @@ import java.util.function.LongConsumer;
  *
  * @param unreadable gets the index of an applied entry that the disk cannot give back
  */
-record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
+record PageReader(Group group, GroupLoop loop, GroupStorage storage, StoredGroup stored, Node node,
+        LongConsumer unreadable) {
 
     private static final Logger LOGGER = System.getLogger(PageReader.class.getName());
     private static final long PAGE_BYTES_MAX = 4 << 20;
@@ -25,25 +29,24 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
 
     /** Begins to read the page that begins at {@code from}. */
     void read(long from) {
-        StoredGroup stored = parts.host().writer().stored(parts.config().group());
-        long bytes = Math.min(PAGE_BYTES_MAX, parts.storage().bytesMax() / PAGES_PER_LOG);
+        long bytes = Math.min(PAGE_BYTES_MAX, storage.bytesMax() / PAGES_PER_LOG);
         // Only the entries before these are committed for certain. A leader may replace later ones during the read.
-        long end = parts.storage().firstIndexInMemory();
-        parts.storage().place().read(() -> {
+        long end = storage.firstIndexInMemory();
+        storage.flow().read(() -> {
             try {
                 List<Entry> page = stored.read(from, bytes).stream()
                         .filter(entry -> entry.index() < end).toList();
-                parts.nodeLoop().execute(() -> loaded(page));
+                loop.execute(() -> loaded(page));
             } catch (IOException failed) {
-                parts.nodeLoop().execute(() -> failed(from, failed));
+                loop.execute(() -> failed(from, failed));
             } catch (RuntimeException unexpected) {
-                parts.failed().accept(unexpected);
+                loop.fail(unexpected);
             }
         });
     }
 
     private void loaded(List<Entry> page) {
-        parts.storage().pages().loaded(page);
+        storage.pages().loaded(page);
         node.entriesLoaded();
     }
 
@@ -51,15 +54,15 @@ record PageReader(GroupParts parts, Node node, LongConsumer unreadable) {
     private void failed(long from, IOException failure) {
         long applied = node.status().applied();
         if (from > applied) {
-            parts.failed().accept(failure);
+            loop.fail(failure);
             return;
         }
-        LOGGER.log(parts.standing().level(Level.ERROR, "old entries cannot be read"),
+        LOGGER.log(group.level(Level.ERROR, "old entries cannot be read"),
                 "old entries cannot be read, lagging members get a snapshot group="
-                        + parts.config().group() + " index=" + from,
+                        + group.id() + " index=" + from,
                 failure);
-        parts.standing().failedToRead(parts.host().loops().clock().nanos());
+        loop.handle(new GroupEvent.ReadFailed(loop.nanos()));
         unreadable.accept(applied);
-        parts.storage().pages().loaded(List.of());
+        storage.pages().loaded(List.of());
     }
 }

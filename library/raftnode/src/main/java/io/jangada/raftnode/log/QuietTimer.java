@@ -1,7 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.storage.GroupStorage;
 import java.time.Duration;
 
 /**
@@ -11,7 +12,8 @@ import java.time.Duration;
 final class QuietTimer {
     private static final long QUIET_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private final GroupParts parts;
+    private final GroupLoop loop;
+    private final GroupStorage storage;
     private final Runnable used;
     private final Runnable quiet;
     private boolean isSet;
@@ -23,29 +25,27 @@ final class QuietTimer {
      * @param used runs after each period in which the group has used its log
      * @param quiet runs after the first period in which it has not; it must not wake the group
      */
-    QuietTimer(GroupParts parts, Runnable used, Runnable quiet) {
-        this.parts = parts;
+    QuietTimer(GroupLoop loop, GroupStorage storage, Runnable used, Runnable quiet) {
+        this.loop = loop;
+        this.storage = storage;
         this.used = used;
         this.quiet = quiet;
     }
 
     /** Sets the timer, unless it is set. */
     void set() {
-        if (!isSet && parts.host().logMemory().isShared()) {
+        if (!isSet && storage.isMemoryShared()) {
             isSet = true;
-            parts.host().nodeLoop().schedule(this::expire, QUIET_NANOS);
+            loop.schedule(this::expire, QUIET_NANOS);
         }
     }
 
     private void expire() {
         isSet = false;
-        if (parts.storage().isReleased()) {
-            return;
-        }
-        if (useCount == parts.storage().useCount()) {
+        if (useCount == storage.useCount()) {
             quiet.run();
         } else {
-            useCount = parts.storage().useCount();
+            useCount = storage.useCount();
             set();
             used.run();
         }

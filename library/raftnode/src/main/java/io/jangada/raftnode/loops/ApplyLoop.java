@@ -85,6 +85,11 @@ public final class ApplyLoop implements Executor {
         }
     }
 
+    /** See {@link ApplyPool#dealtWith}. */
+    public void dealtWith(int count) {
+        pool.dealtWith(count);
+    }
+
     private void endBeside() {
         calls.end();
         pool.unfinished().end();
@@ -106,6 +111,7 @@ public final class ApplyLoop implements Executor {
     }
 
     private void endTurn(int doneCount) {
+        pool.stalls().finished();
         Restore restore = aside;
         if (restore != null) {
             aside = null;

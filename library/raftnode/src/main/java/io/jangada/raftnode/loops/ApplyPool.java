@@ -28,6 +28,7 @@ public final class ApplyPool {
     private final Executor background;
     private final IntSupplier groupCount;
     private final Consumer<Throwable> failed;
+    private final StallDetector stalls;
     private final WorkCount unfinished = new WorkCount();
     /** The background threads that run a task of this pool now. */
     private final Set<Thread> borrowed = ConcurrentHashMap.newKeySet();
@@ -48,6 +49,7 @@ public final class ApplyPool {
         applies = threadCount == 1 ? threads.getFirst() : new Workers(threads);
         background = loops.background();
         restores = new Workers(Collections.nCopies(threadCount, background));
+        stalls = new StallDetector(threadCount);
         this.groupCount = groupCount;
         this.failed = failed;
     }
@@ -66,13 +68,18 @@ public final class ApplyPool {
         return threads;
     }
 
+    /** Counts the turns of the groups. */
+    public StallDetector stalls() {
+        return stalls;
+    }
+
     /** Whether the caller is a background task for which {@link #whenDone} waits. */
     public boolean inBackground() {
         return borrowed.contains(Thread.currentThread());
     }
 
     /** See {@link EventLoop#dealtWith}. A pool of several threads ignores it, since the thread's next task may be of any group. */
-    public void dealtWith(int count) {
+    void dealtWith(int count) {
         if (threads.size() == 1) {
             threads.getFirst().dealtWith(count);
         }
@@ -97,6 +104,7 @@ public final class ApplyPool {
     }
 
     void apply(Runnable turn) {
+        stalls.queued();
         applies.execute(turn);
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.loops.GuardedFuture;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -8,12 +10,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntSupplier;
 
 /** The callers that wait until all members of a group know a version of the program. Thread-safe: a concurrent map. */
-public final class KnownVersions {
+public final class KnownVersions implements GroupPart {
+    private final GroupLoop loop;
     private final IntSupplier lowest;
     private final Map<Integer, CompletableFuture<Boolean>> waiting = new ConcurrentSkipListMap<>();
 
     /** @param lowest the lowest version among the members */
-    public KnownVersions(IntSupplier lowest) {
+    public KnownVersions(GroupLoop loop, IntSupplier lowest) {
+        this.loop = loop;
         this.lowest = lowest;
     }
 
@@ -21,17 +25,28 @@ public final class KnownVersions {
         return lowest.getAsInt() >= version;
     }
 
-    /** Returns a future that {@link #look} completes, or {@link #stop}. */
+    /** See {@code RaftNode.whenAllKnow}. */
     public CompletableFuture<Boolean> await(int version) {
-        return waiting.computeIfAbsent(version, ignored -> new GuardedFuture<>()).copy();
+        CompletableFuture<Boolean> known = waiting
+                .computeIfAbsent(version, ignored -> new GuardedFuture<>()).copy();
+        loop.execute(this::endKnown);
+        if (loop.isStopped()) {
+            stop();
+        }
+        return known;
     }
 
-    /** Whether nobody waits. */
+    @Override
     public boolean isIdle() {
         return waiting.isEmpty();
     }
 
-    public void look() {
+    @Override
+    public void tick(long nowTick) {
+        endKnown();
+    }
+
+    private void endKnown() {
         if (!waiting.isEmpty()) {
             int known = lowest.getAsInt();
             waiting.forEach((version, future) -> {
@@ -42,6 +57,7 @@ public final class KnownVersions {
         }
     }
 
+    @Override
     public void stop() {
         waiting.keySet().forEach(version -> end(version, false));
     }

@@ -30,7 +30,7 @@ public final class MembershipCall {
         /**
          * Starts or checks the step. Called when its turn comes, and then at least at each tick.
          */
-        public Verdict look(MembershipView view);
+        public Verdict advance(MembershipView view);
     }
 
     private final ArrayDeque<Step> steps;
@@ -46,7 +46,7 @@ public final class MembershipCall {
     }
 
     /** Checks the current step. Returns whether to check the next one too, with a new view. */
-    public boolean look(MembershipView view) {
+    public boolean advance(MembershipView view) {
         if (isOver()) {
             return false;
         }
@@ -54,7 +54,7 @@ public final class MembershipCall {
             end(new ChangeResult.Done(view.config().toConfState()));
             return false;
         }
-        return switch (steps.getFirst().look(view)) {
+        return switch (steps.getFirst().advance(view)) {
             case Verdict.Next() -> {
                 steps.removeFirst();
                 yield true;

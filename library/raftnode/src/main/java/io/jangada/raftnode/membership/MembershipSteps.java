@@ -1,13 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.membership.MembershipCall.Step;
 import io.jangada.raftnode.membership.MembershipCall.Verdict;
 import java.util.Optional;
@@ -37,9 +40,9 @@ public final class MembershipSteps {
             private boolean hasBegun;
 
             @Override
-            public Verdict look(MembershipView view) {
+            public Verdict advance(MembershipView view) {
                 hasBegun = hasBegun || isNeeded.test(view);
-                return hasBegun ? step.look(view) : NEXT;
+                return hasBegun ? step.advance(view) : NEXT;
             }
         };
     }
@@ -54,40 +57,49 @@ public final class MembershipSteps {
     }
 
     /**
-     * Waits until a majority of the current voters and a majority of the future voters are active.
-     * The core regularly counts the active members from zero, so this step waits before it refuses.
+     * Waits until a majority of the current voters and a majority of the future voters are active. A member may have failed a moment ago, and
+     * an idle host does not notice that its disk hangs. So a member counts only once it has stored an entry that is newer than this step.
      */
-    public static final class QuorumKept implements Step {
+    static final class QuorumKept implements Step {
         private final UnaryOperator<IdSet> votersToCome;
         private final long patienceTicks;
+        private final Node node;
         private long lastTick = -1;
+        private long newIndex;
 
-        public QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks) {
+        QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks, Node node) {
             this.votersToCome = votersToCome;
             this.patienceTicks = patienceTicks;
+            this.node = node;
         }
 
         @Override
-        public Verdict look(MembershipView view) {
+        public Verdict advance(MembershipView view) {
             if (!view.leads()) {
                 return notLeader(view);
             }
+            if (lastTick < 0) {
+                lastTick = view.nowTick() + patienceTicks;
+                newIndex = view.lastIndex() + 1;
+            }
+            if (view.lastIndex() < newIndex) {
+                node.propose(Bytes.EMPTY, ignored -> {}); // No state machine gets an empty entry.
+            }
             IdSet now = view.config().incoming();
             IdSet then = votersToCome.apply(now);
-            if (hasQuorum(view, now) && hasQuorum(view, then)) {
+            if (active(view, now) > now.size() / 2 && active(view, then) > then.size() / 2) {
                 return NEXT;
             }
-            lastTick = lastTick < 0 ? view.nowTick() + patienceTicks : lastTick;
             return view.nowTick() < lastTick
                     ? WAIT
-                    : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view,
-                            "too few active voters: " + view.active(then) + " of the future "
-                                    + "voters " + then + ", " + view.active(now) + " of the "
-                                    + "current voters " + now);
+                    : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view, "too few active voters: "
+                            + active(view, then) + " of the future voters "
+                            + then + ", " + active(view, now) + " of the current voters " + now);
         }
 
-        private static boolean hasQuorum(MembershipView view, IdSet voters) {
-            return view.active(voters) > voters.size() / 2;
+        private long active(MembershipView view, IdSet voters) {
+            return voters.toList().stream()
+                    .filter(id -> view.isActive(id) && view.match(id) >= newIndex).count();
         }
     }
 
@@ -96,7 +108,7 @@ public final class MembershipSteps {
      * entries that the leader had when the round began. The learner has caught up once a round
      * takes at most an election timeout (Raft thesis 4.2.1).
      */
-    public static final class CaughtUp implements Step {
+    static final class CaughtUp implements Step {
         private final long id;
         private final long roundTicksMax;
         private final long patienceTicks;
@@ -104,14 +116,14 @@ public final class MembershipSteps {
         private long roundTick;
         private long roundIndex;
 
-        public CaughtUp(long id, long roundTicksMax, long patienceTicks) {
+        CaughtUp(long id, long roundTicksMax, long patienceTicks) {
             this.id = id;
             this.roundTicksMax = roundTicksMax;
             this.patienceTicks = patienceTicks;
         }
 
         @Override
-        public Verdict look(MembershipView view) {
+        public Verdict advance(MembershipView view) {
             if (!view.leads()) {
                 return notLeader(view);
             }
@@ -147,7 +159,7 @@ public final class MembershipSteps {
      * earlier change in progress, or was just elected, this step proposes the change again for a
      * limited time.
      */
-    public static final class Change implements Step {
+    static final class Change implements Step {
         private final Function<MembershipView, Optional<ConfChange>> change;
         private final Function<ConfChange, CompletableFuture<MembershipResult>> propose;
         private final long patienceTicks;
@@ -155,7 +167,7 @@ public final class MembershipSteps {
         private @Nullable CompletableFuture<MembershipResult> proposed;
         private boolean removesThis;
 
-        public Change(Function<MembershipView, Optional<ConfChange>> change,
+        Change(Function<MembershipView, Optional<ConfChange>> change,
                 Function<ConfChange, CompletableFuture<MembershipResult>> propose,
                 long patienceTicks) {
             this.change = change;
@@ -164,7 +176,7 @@ public final class MembershipSteps {
         }
 
         @Override
-        public Verdict look(MembershipView view) {
+        public Verdict advance(MembershipView view) {
             if (proposed == null) {
                 Optional<ConfChange> wanted = change.apply(view);
                 if (wanted.isEmpty()) {
@@ -200,16 +212,16 @@ public final class MembershipSteps {
     }
 
     /** Waits until the group has left its joint configuration. The leader does this by itself. */
-    public static final class Settled implements Step {
+    static final class Settled implements Step {
         private final long patienceTicks;
         private long lastTick = -1;
 
-        public Settled(long patienceTicks) {
+        Settled(long patienceTicks) {
             this.patienceTicks = patienceTicks;
         }
 
         @Override
-        public Verdict look(MembershipView view) {
+        public Verdict advance(MembershipView view) {
             if (!view.config().isJoint()) {
                 return NEXT;
             }
@@ -222,21 +234,21 @@ public final class MembershipSteps {
     }
 
     /** Transfers leadership, if this member leads. */
-    public static final class HandedOver implements Step {
-        private final Function<MembershipView, CompletableFuture<?>> handOver;
+    static final class HandedOver implements Step {
+        private final HandOver handOver;
         private @Nullable CompletableFuture<?> begun;
 
-        public HandedOver(Function<MembershipView, CompletableFuture<?>> handOver) {
+        HandedOver(HandOver handOver) {
             this.handOver = handOver;
         }
 
         @Override
-        public Verdict look(MembershipView view) {
+        public Verdict advance(MembershipView view) {
             if (!view.leads() && view.leader() != 0 && view.leader() != view.member()) {
                 return NEXT;
             }
             if (begun == null) {
-                begun = handOver.apply(view);
+                begun = handOver.begin();
             }
             return begun.isDone()
                     ? refused(ChangeRefusal.LEADS, view, "no other member took over leadership")

@@ -3,23 +3,20 @@ package io.jangada.raftnode.membership;
 
 import io.jangada.raft.RoleName;
 import io.jangada.raft.Status;
-import io.jangada.raft.quorum.IdSet;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raft.tracker.TrackerConfig;
-import java.util.function.LongPredicate;
+import io.jangada.raftnode.peers.PeerHealth;
 
 /**
  * The state of a group's core at one moment. On a leader, it includes the progress of the other
- * members. Immutable.
+ * members. For the node loop.
  *
  * @param member this member's ID
  * @param core the core's status
- * @param counts whether a peer is connected and has not lost data, so that its acknowledgements
- *     count
  * @param isRemoved whether this member has learned of its removal
  * @param nowTick the current tick
  */
-public record MembershipView(long member, Status core, LongPredicate counts, boolean isRemoved,
+public record MembershipView(long member, Status core, PeerHealth health, boolean isRemoved,
         long nowTick) {
 
     public boolean leads() {
@@ -42,19 +39,9 @@ public record MembershipView(long member, Status core, LongPredicate counts, boo
         return config().isVoter(id) || isLearner(id);
     }
 
-    /**
-     * Whether the member {@code id} is active: it is connected, has answered recently, and has not
-     * lost data.
-     */
-    public boolean isActive(long id) {
-        Progress progress = core.progress().get(id);
-        return id == member
-                || (progress != null && progress.isRecentActive() && counts.test(id));
-    }
-
-    /** The number of active members among {@code voters}. */
-    long active(IdSet voters) {
-        return voters.toList().stream().filter(this::isActive).count();
+    /** See {@link PeerHealth#isActive}. */
+    boolean isActive(long id) {
+        return health.isActive(id, core);
     }
 
     /** The last index that the member {@code id} has acknowledged; -1 if the member is unknown. */

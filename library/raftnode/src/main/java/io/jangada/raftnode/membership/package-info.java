@@ -1,6 +1,5 @@
-/**
- * The members of a group, their addresses and versions, and the steps of a change of membership.
- */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The steps of a change of membership, and the wait for the members' versions. */
 @NullMarked
 package io.jangada.raftnode.membership;
 

@@ -2,10 +2,12 @@
 package io.jangada.raftnode.messages;
 
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.Laziness;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,10 @@ final class CommitNotices {
         private Message.@Nullable AppendRequest held;
     }
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
+    private final Laziness laziness;
+    private final Consumer<Message> out;
     private final LongPredicate isLazy;
     private final Map<Long, Follower> followers = new TreeMap<>();
     /** When the core made the last notice, if it has made no append with entries since. */
@@ -42,8 +47,12 @@ final class CommitNotices {
     private boolean isScheduled;
 
     /** @param isLazy whether a peer has said that it is lazy */
-    CommitNotices(GroupParts parts, LongPredicate isLazy) {
-        this.parts = parts;
+    CommitNotices(Group group, GroupLoop loop, Laziness laziness, Consumer<Message> out,
+            LongPredicate isLazy) {
+        this.group = group;
+        this.loop = loop;
+        this.laziness = laziness;
+        this.out = out;
         this.isLazy = isLazy;
     }
 
@@ -51,7 +60,7 @@ final class CommitNotices {
         Follower follower = followers.computeIfAbsent(append.to(), ignored -> new Follower());
         if (!append.entries().isEmpty()) {
             follower.awaited = Math.max(follower.awaited,
-                    parts.laziness().lastAwaited(append.entries(), append.to()));
+                    laziness.lastAwaited(append.entries(), append.to()));
             entriesFollow();
             send(follower, append);
         } else if (append.commit() <= follower.told) {
@@ -64,13 +73,13 @@ final class CommitNotices {
     private void entriesFollow() {
         if (isAfterNotice) {
             isAfterNotice = false;
-            entriesFollowSoon = parts.host().loops().clock().nanos() - noticeNanos <= HELD_NANOS;
+            entriesFollowSoon = loop.nanos() - noticeNanos <= HELD_NANOS;
         }
     }
 
     private void notice(Follower follower, Message.AppendRequest notice) {
         isAfterNotice = true;
-        noticeNanos = parts.host().loops().clock().nanos();
+        noticeNanos = loop.nanos();
         if (follower.told < follower.awaited) {
             send(follower, notice);
         } else if (isLazy.test(notice.to())) {
@@ -86,7 +95,7 @@ final class CommitNotices {
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            parts.host().nodeLoop().schedule(() -> parts.nodeLoop().execute(() -> {
+            loop.schedule(() -> loop.execute(() -> {
                 isScheduled = false;
                 flush();
             }), HELD_NANOS);
@@ -116,13 +125,13 @@ final class CommitNotices {
     private void send(Follower follower, Message.AppendRequest append) {
         follower.held = null;
         follower.told = append.commit();
-        parts.send(append);
+        out.accept(append);
     }
 
     /** Forgets the followers that have left the group. */
     void forgetRemoved() {
-        if (followers.size() >= parts.standing().confState().voters().size()) {
-            followers.keySet().retainAll(parts.members());
+        if (followers.size() >= group.status().confState().voters().size()) {
+            followers.keySet().retainAll(group.members());
         }
     }
 }

@@ -14,15 +14,19 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
 import io.jangada.raftnode.apply.LostProposals;
-import io.jangada.raftnode.entries.Envelope;
-import io.jangada.raftnode.group.GroupParts;
-import io.jangada.raftnode.leadership.FirstElection;
-import io.jangada.raftnode.liveness.Sleep;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.Sleep;
+import io.jangada.raftnode.leadership.NextLeader;
+import io.jangada.raftnode.peers.GroupPeers;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.raftnode.trace.Timeline;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Receives everything that the network has for a group, and passes it to the loops. Thread-safe.
@@ -32,39 +36,47 @@ public final class Inbox {
     private static final long WAITING_BYTES_MAX = Math.min(256L << 20,
             Runtime.getRuntime().maxMemory() / 8);
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
+    private final GroupPeers peers;
+    private final Snapshots snapshots;
+    private final WalWriter writer;
+    private final Timeline timeline;
     private final Node node;
     private final VotingGroup votingGroup;
     private final Forwarded forwarded;
     private final LostProposals lost;
     private final EntryApplier<?> applier;
     private final Sleep sleep;
-    private final BooleanSupplier stopped;
 
-    /**
-     * For one group.
-     *
-     * @param stopped whether the group has stopped
-     */
-    public Inbox(GroupParts parts, Node node, VotingGroup votingGroup, Forwarded forwarded,
+    public Inbox(Group group, GroupLoop loop, GroupPeers peers, Snapshots snapshots,
+            WalWriter writer, Timeline timeline, Node node, VotingGroup votingGroup,
+            Forwarded forwarded,
             LostProposals lost,
-            EntryApplier<?> applier, Sleep sleep, BooleanSupplier stopped) {
-        this.parts = parts;
+            EntryApplier<?> applier, Sleep sleep) {
+        this.group = group;
+        this.loop = loop;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.writer = writer;
+        this.timeline = timeline;
         this.node = node;
         this.votingGroup = votingGroup;
         this.forwarded = forwarded;
         this.lost = lost;
         this.applier = applier;
         this.sleep = sleep;
-        this.stopped = stopped;
     }
 
     /** Takes a message from a peer. Returns false if it is dropped. */
     public boolean receive(Message message) {
-        parts.timeline().received(message);
+        timeline.received(message);
         sleep.received(message);
+        if (message instanceof Message.AppendRequest append) {
+            peers.leaderCommitted(append.commit());
+        }
         if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
-                && parts.host().writer().waitingBytes() > WAITING_BYTES_MAX) {
+                && writer.waitingBytes() > WAITING_BYTES_MAX) {
             // A leader's window limits only its own group. The leader sends the entries again.
             return false;
         }
@@ -73,8 +85,8 @@ public final class Inbox {
             return false;
         }
         if (message instanceof Message.Propose proposed
-                && parts.standing().leader() == parts.memberId()) {
-            Optional<DropReason> refusal = parts.standing().refusal();
+                && group.leads()) {
+            Optional<DropReason> refusal = group.status().refusal();
             if (refusal.isPresent()) {
                 return forwarded.refuseCommands(proposed, refusal.get()).map(node::step)
                         .orElse(true);
@@ -96,7 +108,7 @@ public final class Inbox {
 
     /** Ends proposals of this member that the leader has refused. */
     public void refused(ProposalsRefused refusal) {
-        parts.nodeLoop().execute(() -> forwarded.refused(refusal));
+        loop.execute(() -> forwarded.refused(refusal));
     }
 
     /** Tells the core that {@code peer} is unreachable. */
@@ -106,22 +118,22 @@ public final class Inbox {
 
     /** Records that the process of {@code peer} has ended. If it led, this member looks for a successor. */
     public void gone(long peer) {
-        if (parts.standing().isAsleep() && parts.standing().leader() != peer) {
+        if (group.status().isAsleep() && group.status().leader() != peer) {
             return;
         }
-        parts.nodeLoop().execute(() -> {
+        loop.execute(() -> {
             lost.gone(peer);
-            if (peer == parts.standing().leader()) {
-                parts.timeline().leaderGone(peer);
+            if (peer == group.status().leader()) {
+                timeline.leaderGone(peer);
             }
         });
-        node.reportGone(peer, FirstElection.precedence(parts.config().group()));
+        node.reportGone(peer, NextLeader.precedence(group.id()));
     }
 
     /** Ends the proposals in {@code message}, which was certainly not sent. */
     public void notSent(Message message) {
         if (message instanceof Message.Propose unsent) {
-            parts.nodeLoop().execute(() -> forwarded.refuse(unsent));
+            loop.execute(() -> forwarded.refuse(unsent));
         }
     }
 
@@ -131,19 +143,19 @@ public final class Inbox {
      */
     public Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
-        boolean maySend = header.from() == from || parts.members().contains(from);
-        if (stopped.getAsBoolean() || header.to() != parts.memberId() || !maySend
+        boolean maySend = header.from() == from || group.members().contains(from);
+        if (loop.isStopped() || header.to() != group.memberId() || !maySend
                 || votingGroup.votingRight().isOnItsOwn()
-                || parts.fence().incoming(header) == null) {
+                || votingGroup.fence().incoming(header) == null) {
             return Optional.empty();
         }
-        parts.timeline().received(header);
+        timeline.received(header);
         if (header.snapshot().index() <= applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the
             // snapshot again.
             node.step(header);
             return Optional.empty();
         }
-        return Optional.of(parts.snapshots().receive(offer));
+        return Optional.of(snapshots.receive(offer));
     }
 }

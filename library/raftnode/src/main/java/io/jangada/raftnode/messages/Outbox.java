@@ -1,8 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.messages;
 
+import io.jangada.network.Network;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Fence;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.Laziness;
+import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.trace.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -13,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Sends all messages of a group, and saves those that nobody waits for: see {@link CommitNotices} and {@link #respond}. Belongs to the node
  * loop.
  */
-public final class Outbox {
-    private final GroupParts parts;
+public final class Outbox implements GroupPart {
+    private final Group group;
+    private final Network network;
+    private final Fence fence;
+    private final Snapshots snapshots;
+    private final Timeline timeline;
     private final CommitNotices notices;
     private final Predicate<Message> isWithheld;
     /** The last acknowledgement that was sent since the leader's last heartbeat. */
@@ -26,10 +37,16 @@ public final class Outbox {
      * @param isLazy whether a peer has said that it is lazy
      * @param isWithheld whether a message is an acknowledgement that its receiver would wrongly count
      */
-    public Outbox(GroupParts parts, LongPredicate isLazy, Predicate<Message> isWithheld) {
-        this.parts = parts;
+    public Outbox(Group group, GroupLoop loop, Laziness laziness, Network network, Fence fence,
+            Snapshots snapshots, Timeline timeline, LongPredicate isLazy,
+            Predicate<Message> isWithheld) {
+        this.group = group;
+        this.network = network;
+        this.fence = fence;
+        this.snapshots = snapshots;
+        this.timeline = timeline;
         this.isWithheld = isWithheld;
-        notices = new CommitNotices(parts, isLazy);
+        notices = new CommitNotices(group, loop, laziness, this::transmit, isLazy);
     }
 
     /** Sends {@code messages}, except vote requests, which it returns. */
@@ -60,7 +77,7 @@ public final class Outbox {
             notices.flush();
         }
         if (!isWithheld.test(message)) {
-            parts.send(message);
+            transmit(message);
         }
     }
 
@@ -81,11 +98,20 @@ public final class Outbox {
             }
             acknowledged = next;
         }
-        parts.send(response);
+        transmit(response);
     }
 
-    /** Called at each tick. */
-    public void tick() {
+    private void transmit(Message message) {
+        timeline.sent(message);
+        if (message instanceof Message.InstallSnapshot install) {
+            snapshots.send(install);
+        } else {
+            network.send(group.id(), fence.outgoing(message));
+        }
+    }
+
+    @Override
+    public void tick(long nowTick) {
         notices.flush();
         notices.forgetRemoved();
     }

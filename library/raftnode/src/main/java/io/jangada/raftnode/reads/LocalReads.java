@@ -7,16 +7,17 @@ import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.apply.AppliedIndex;
 import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Tasks go to the host's loops, not to the group's guarded ones: those drop tasks when the group
  * stops, and a read would never end.
  */
-public final class LocalReads {
+public final class LocalReads implements GroupPart {
     private static final long ANY = Long.MAX_VALUE;
 
     /** A read that waits until an entry is applied. */
@@ -48,13 +49,13 @@ public final class LocalReads {
     /** The time when a read began, and the number of suspensions of the machine before it. */
     private record Moment(long suspensions, long nanos) {}
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
+    private final ApplyLoop applyLoop;
     private final ReadRounds rounds;
     private final EntryApplier<?> applier;
-    private final Ticker ticker;
     private final GroupClock clock;
     private final long timeoutTicks;
-    private final BooleanSupplier stopped;
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     /** In the order of their deadlines. Node loop. */
@@ -62,15 +63,16 @@ public final class LocalReads {
     /** When the newest confirmed read began. Written by the apply loop, read by any thread. */
     private volatile @Nullable Moment confirmed;
 
-    public LocalReads(GroupParts parts, ReadRounds rounds, EntryApplier<?> applier, Ticker ticker,
-            GroupClock clock, BooleanSupplier stopped) {
-        this.parts = parts;
+    public LocalReads(Group group, GroupLoop loop, ApplyLoop applyLoop, ReadRounds rounds,
+            EntryApplier<?> applier,
+            GroupClock clock) {
+        this.group = group;
+        this.loop = loop;
+        this.applyLoop = applyLoop;
         this.rounds = rounds;
         this.applier = applier;
-        this.ticker = ticker;
         this.clock = clock;
-        this.stopped = stopped;
-        timeoutTicks = ticker.in(parts.config().proposalTimeout().toNanos());
+        timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
     }
 
     /** The number of reads without a result. */
@@ -120,12 +122,12 @@ public final class LocalReads {
     }
 
     private void begin(CompletableFuture<ReadResult> permit, Runnable read) {
-        if (parts.standing().isRemoved()) {
+        if (group.status().isRemoved()) {
             refuse(permit, DropReason.NOT_A_MEMBER);
             return;
         }
         read.run();
-        if (stopped.getAsBoolean()) {
+        if (loop.isStopped()) {
             refuse(permit, DropReason.STOPPED);
         }
     }
@@ -141,8 +143,8 @@ public final class LocalReads {
     }
 
     private void joinRound(CompletableFuture<ReadResult> permit, boolean needsApplyLoop) {
-        rounds.read(new ReadRounds.Read(permit, ticker.now() + timeoutTicks, needsApplyLoop),
-                parts.standing().leader());
+        rounds.read(new ReadRounds.Read(permit, loop.now() + timeoutTicks, needsApplyLoop),
+                group.status().leader());
     }
 
     private void confirmed(Moment asked) {
@@ -160,7 +162,7 @@ public final class LocalReads {
                 refresh();
             }
             await(how.minIndex(), permit);
-        } else if (parts.standing().leader() == 0) {
+        } else if (group.status().leader() == 0) {
             refuse(permit, DropReason.NO_LEADER);
         } else {
             CompletableFuture<ReadResult> round = new CompletableFuture<>();
@@ -200,7 +202,7 @@ public final class LocalReads {
     }
 
     private void await(long index, CompletableFuture<ReadResult> permit) {
-        if (waitingCount.incrementAndGet() > parts.config().limits().pendingReadsMax()) {
+        if (waitingCount.incrementAndGet() > group.config().limits().pendingReadsMax()) {
             waitingCount.decrementAndGet();
             refuse(permit, DropReason.OVERLOADED);
             return;
@@ -208,28 +210,28 @@ public final class LocalReads {
         CompletableFuture<?> unusedEnd = permit
                 .whenComplete((ignored, failure) -> waitingCount.decrementAndGet());
         if (applier.index() >= index) {
-            parts.applyLoop().executeAlways(() -> permit(permit));
+            applyLoop.executeAlways(() -> permit(permit));
         } else {
-            parts.host().nodeLoop().execute(() -> waitFor(index, permit));
+            loop.executeAlways(() -> waitFor(index, permit));
         }
     }
 
     private void waitFor(long index, CompletableFuture<ReadResult> permit) {
-        if (stopped.getAsBoolean()) {
+        if (loop.isStopped()) {
             refuse(permit, DropReason.STOPPED);
             return;
         }
-        Waiting added = new Waiting(this, permit, ticker.now() + timeoutTicks);
+        Waiting added = new Waiting(this, permit, loop.now() + timeoutTicks);
         waiting.add(added);
-        parts.wake();
+        loop.wake();
         applier.await(index, added);
     }
 
     /** Runs on the apply loop. */
     private void permit(CompletableFuture<ReadResult> permit) {
-        if (stopped.getAsBoolean()) {
+        if (loop.isStopped()) {
             refuse(permit, DropReason.STOPPED);
-        } else if (parts.standing().isRemoved()) {
+        } else if (group.status().isRemoved()) {
             refuse(permit, DropReason.NOT_A_MEMBER);
         } else {
             permit.complete(new ReadResult.Ready(applier.index()));
@@ -237,11 +239,13 @@ public final class LocalReads {
     }
 
     private void refuse(CompletableFuture<ReadResult> permit, DropReason reason) {
-        permit.complete(new ReadResult.Refused(reason, parts.standing().leader()));
+        permit.complete(new ReadResult.Refused(reason, group.status().leader()));
     }
 
     /** Refuses the reads that have timed out. */
+    @Override
     public void tick(long nowTick) {
+        rounds.tick(nowTick, group.status().leader());
         boolean isAnyLate = false;
         while (!waiting.isEmpty() && (waiting.getFirst().permit().isDone()
                 || waiting.getFirst().deadlineTick() <= nowTick)) {
@@ -256,8 +260,22 @@ public final class LocalReads {
         }
     }
 
+    @Override
+    public boolean isIdle() {
+        return count() == 0;
+    }
+
+    @Override
+    public void leaderChanged(long leader) {
+        if (leader != 0) {
+            rounds.leaderKnown();
+        }
+    }
+
     /** Refuses all reads, because the group stops. */
+    @Override
     public void stop() {
+        rounds.stop();
         waiting.forEach(one -> refuse(one.permit(), DropReason.STOPPED));
         waiting.clear();
     }

@@ -4,7 +4,6 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
 import java.util.Map;
@@ -16,25 +15,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * concurrent maps.
  */
 public final class Acknowledgements {
-    private final Standing standing;
     /** By peer, the highest term and index in its votes and acknowledgements since {@link #takePromise}. */
     private final Map<Long, EntryId> promised = new ConcurrentHashMap<>();
     /** By peer, the token of the last loss from which it has recovered. */
     private final Map<Long, Long> promotions = new ConcurrentHashMap<>();
 
-    public Acknowledgements(Standing standing) {
-        this.standing = standing;
-    }
-
     /**
      * Returns whether {@code message} counts, given its sender's {@code last} report. Only acknowledgements can fail to count. If the
      * message counts and is a vote or acknowledges entries, records it as a promise.
      */
-    public boolean counts(Message message, GroupReport last) {
+    public boolean counts(Message message, GroupReport last, ConfState conf) {
         long peer = message.from();
         if (message instanceof Message.AppendResponse
                 || message instanceof Message.HeartbeatResponse) {
-            ConfState conf = standing.confState();
             boolean isVoter = conf.voters().contains(peer) || conf.votersOutgoing().contains(peer);
             if (isVoter && !isIntact(peer, last)) {
                 return false;

@@ -3,6 +3,7 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
@@ -11,6 +12,7 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +43,8 @@ public final class LossCheck {
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final MemberFile file;
-    private final Map<Long, VotingGroup> groups;
-    private final Witness witness;
+    private final Groups<VotingGroup> groups;
+    private final PromiseLedger ledger;
     private final Clock clock;
     /** By peer, this member's run that the peer has recorded. */
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
@@ -53,17 +55,16 @@ public final class LossCheck {
     /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
-    /** @param groups a thread-safe view of the host's groups */
-    public LossCheck(MemberFile file, Map<Long, VotingGroup> groups, Witness witness,
+    public LossCheck(MemberFile file, Groups<VotingGroup> groups, PromiseLedger ledger,
             Clock clock) {
         this.file = file;
         this.groups = groups;
-        this.witness = witness;
+        this.ledger = ledger;
         this.clock = clock;
     }
 
     /** Lets a group that may have changed check its answers. */
-    public void look(long group) {
+    public void update(long group) {
         check(group, 0);
     }
 
@@ -85,8 +86,9 @@ public final class LossCheck {
 
     /** Reads the durable terms and commit indexes for {@link #wholeReport}. */
     public void refresh() {
-        durable = groups.values().stream().limit(GroupSet.COUNT_MAX)
-                .collect(Collectors.toMap(VotingGroup::id, group -> group.parts().durable()));
+        durable = groups.stream().sorted(Comparator.comparingLong(VotingGroup::id))
+                .limit(GroupSet.COUNT_MAX)
+                .collect(Collectors.toMap(VotingGroup::id, group -> group.storage().durable()));
     }
 
     /** The report about all groups, for a peer that gets no pages. Any thread. */
@@ -94,7 +96,7 @@ public final class LossCheck {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
-        for (VotingGroup group : groups.values()) {
+        for (VotingGroup group : groups.stream().toList()) {
             Report.Loss loss = loss(group, record);
             if (loss != null) {
                 losses.put(group.id(), loss);
@@ -121,7 +123,7 @@ public final class LossCheck {
     /** The current report about {@code group}, for a page to {@code peer}. */
     GroupReport report(long peer, VotingGroup group) {
         Report.Loss loss = loss(group, file.saved());
-        return new GroupReport(group.parts().durable(), asks(group.votingRight(), peer, loss),
+        return new GroupReport(group.storage().durable(), asks(group.votingRight(), peer, loss),
                 loss);
     }
 
@@ -191,7 +193,7 @@ public final class LossCheck {
     private void recordLostRun(long peer, Run run) {
         file.markAllGroupsLost();
         boolean isRecorded = true;
-        for (VotingGroup group : groups.values()) {
+        for (VotingGroup group : groups.stream().toList()) {
             isRecorded &= recordLoss(group, peer, run);
         }
         if (isRecorded && !file.isFull()) {
@@ -202,7 +204,7 @@ public final class LossCheck {
     /* Returns false if the group cannot tell yet whether it has lost data, or is left behind. */
     private boolean recordLoss(VotingGroup group, long peer, Run run) {
         VotingRight right = group.votingRight();
-        WitnessedPeer shared = witness.of(peer);
+        PeerReports shared = ledger.of(peer);
         if (!right.knowsMembers() || (right.isAlone() && !shared.hasReportedAll())) {
             return false;
         }

@@ -3,7 +3,6 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.host.Losses;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalIdentity;

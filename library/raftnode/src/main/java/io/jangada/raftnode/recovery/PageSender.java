@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
-import io.jangada.network.Network;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
@@ -34,7 +34,7 @@ final class PageSender {
             boolean hasMore) {}
 
     private final long peer;
-    private final Network network;
+    private final Peers peers;
     private final LossCheck check;
     private final Map<Long, VotingGroup> shared = new HashMap<>();
     /** The groups for the next pages, the longest wait first. */
@@ -50,9 +50,9 @@ final class PageSender {
     private int waitTicks;
     private int waitedTicks;
 
-    PageSender(long peer, Network network, LossCheck check) {
+    PageSender(long peer, Peers peers, LossCheck check) {
         this.peer = peer;
-        this.network = network;
+        this.peers = peers;
         this.check = check;
     }
 
@@ -81,7 +81,7 @@ final class PageSender {
     /** Sends the next page or repeats the open one, if that is due. */
     void maybeSend() {
         boolean isDue = open == null ? isWanted || !due.isEmpty() : waitedTicks >= waitTicks;
-        if (!isDue || !network.isConnected(peer)) {
+        if (!isDue || !peers.isConnected(peer)) {
             return;
         }
         waitedTicks = 0;
@@ -91,8 +91,8 @@ final class PageSender {
         }
         Report report = check.pagedReport(peer).with(open.reports());
         follows = report.follows();
-        network.sendNote(peer,
-                new ReportPage(number, first, open.hasMore(), report, open.gone()).encode());
+        peers.send(peer,
+                new ReportPage(number, first, open.hasMore(), report, open.gone()));
     }
 
     private Open nextPage() {

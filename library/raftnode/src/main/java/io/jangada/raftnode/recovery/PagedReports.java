@@ -2,8 +2,9 @@
 package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.membership.Electorate;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import java.util.HashMap;
@@ -39,14 +40,14 @@ public final class PagedReports {
     private record Urgent(VotingRight right, VotingRight.State state, Report.@Nullable Loss loss,
             Electorate own, Electorate ofPeers) {}
 
-    /** A group at the last look, and the peers to which it reports. */
+    /** A group at the last update, and the peers to which it reports. */
     private record Seen(VotingGroup group, Urgent urgent, EntryId durable, List<Long> peers) {}
 
-    private final HostParts host;
+    private final Peers table;
     private final MemberFile file;
-    private final Map<Long, VotingGroup> groups;
+    private final Groups<VotingGroup> groups;
     private final LossCheck check;
-    private final Witness witness;
+    private final PromiseLedger ledger;
     private final Map<Long, Seen> seen = new HashMap<>();
     private final Map<Long, PageSender> senders = new TreeMap<>();
     /** The groups that report at the end of this second. */
@@ -56,18 +57,17 @@ public final class PagedReports {
     /** By peer, the groups about which it reports, although it is no member. */
     private final Map<Long, Set<Long>> outside = new HashMap<>();
 
-    /** @param groups a thread-safe view of the host's groups */
-    public PagedReports(HostParts host, MemberFile file, Map<Long, VotingGroup> groups,
-            LossCheck check, Witness witness) {
-        this.host = host;
+    public PagedReports(Peers table, MemberFile file, Groups<VotingGroup> groups,
+            LossCheck check, PromiseLedger ledger) {
+        this.table = table;
         this.file = file;
         this.groups = groups;
         this.check = check;
-        this.witness = witness;
+        this.ledger = ledger;
     }
 
     /** Looks at a group that may have started, changed or gone. */
-    public void look(long id) {
+    public void update(long id) {
         VotingGroup group = groups.get(id);
         Seen before = seen.get(id);
         if (group == null) {
@@ -76,8 +76,8 @@ public final class PagedReports {
         }
         VotingRight right = group.votingRight();
         Urgent urgent = new Urgent(right, right.state(), LossCheck.loss(group, file.saved()),
-                group.parts().standing().electorate(), right.peersElectorate());
-        EntryId durable = group.parts().durable();
+                group.status().electorate(), right.peersElectorate());
+        EntryId durable = group.storage().durable();
         if (before == null || !before.urgent().equals(urgent)) {
             share(group, urgent);
         } else if (!before.durable().equals(durable)) {
@@ -101,8 +101,8 @@ public final class PagedReports {
     private void share(VotingGroup group, Urgent urgent) {
         long id = group.id();
         withdraw(id);
-        Set<Long> peers = group.parts().members();
-        for (long peer : witness.reporters(id)) {
+        Set<Long> peers = group.members();
+        for (long peer : ledger.reporters(id)) {
             if (peers.add(peer)) {
                 outside(peer).add(id);
             }
@@ -111,8 +111,8 @@ public final class PagedReports {
             peers.addAll(urgent.ofPeers().voters());
             asking.add(id);
         }
-        peers.remove(host.memberId());
-        seen.put(id, new Seen(group, urgent, group.parts().durable(), List.copyOf(peers)));
+        peers.remove(table.memberId());
+        seen.put(id, new Seen(group, urgent, group.storage().durable(), List.copyOf(peers)));
         report(id);
     }
 
@@ -129,8 +129,8 @@ public final class PagedReports {
         if (known == null) {
             return;
         }
-        boolean isOutside = witness.of(peer).reports(id)
-                && !known.group().parts().members().contains(peer);
+        boolean isOutside = ledger.of(peer).reports(id)
+                && !known.group().members().contains(peer);
         if (isOutside != outside(peer).contains(id)) {
             share(known.group(), known.urgent());
         } else if (asking.contains(id) && known.peers().contains(peer)) {
@@ -141,13 +141,13 @@ public final class PagedReports {
     /** The logs that {@code peer} reports of groups that run here without it. */
     public Map<Long, EntryId> logsOutside(long peer) {
         Map<Long, EntryId> logs = new TreeMap<>();
-        outside(peer).forEach(id -> logs.put(id, witness.lastReport(peer, id).durable()));
+        outside(peer).forEach(id -> logs.put(id, ledger.lastReport(peer, id).durable()));
         return logs;
     }
 
     /** Lets 100 ms pass. */
     public void tick() {
-        file.saved().losses.keySet().forEach(this::look);
+        file.saved().losses.keySet().forEach(this::update);
         senders.values().forEach(PageSender::tick);
     }
 
@@ -183,7 +183,7 @@ public final class PagedReports {
 
     private PageSender sender(long peer) {
         return senders.computeIfAbsent(peer,
-                ignored -> new PageSender(peer, host.network(), check));
+                ignored -> new PageSender(peer, table, check));
     }
 
     private Set<Long> outside(long peer) {

@@ -12,7 +12,10 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.group.GroupParts;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Report.Loss;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
@@ -42,13 +45,15 @@ import java.util.function.LongPredicate;
  *
  * <p>The report and the configuration show which step is next, so a new leader can continue the repair. Belongs to the node loop.
  */
-public final class Rejoin {
+public final class Rejoin implements GroupPart {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long REPEAT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Bytes PREFIX = Bytes.utf8("jangada-rejoin:");
 
-    private final GroupParts parts;
+    private final Group group;
+    private final GroupLoop loop;
+    private final PeerHealth health;
     private final Node node;
     private final Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership;
     /** By member, the token of the loss for which this leader has reset the member's progress. */
@@ -64,15 +69,18 @@ public final class Rejoin {
     /** Written by the node loop, read by any thread. */
     private volatile boolean isStuck;
 
-    public Rejoin(GroupParts parts, Node node,
+    public Rejoin(Group group, GroupLoop loop, PeerHealth health, Node node,
             Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership) {
-        this.parts = parts;
+        this.group = group;
+        this.loop = loop;
+        this.health = health;
         this.node = node;
         this.changeMembership = changeMembership;
     }
 
     /** Starts over after a change of leader, because the core has dropped the members' progress. */
-    public void leaderChanged() {
+    @Override
+    public void leaderChanged(long leader) {
         resetTokens.clear();
         unawareSinceNanos.clear();
         withLoss.clear();
@@ -87,8 +95,8 @@ public final class Rejoin {
 
     /** Whether this member leads, and {@code peer} is a voter. */
     boolean leadsVoter(long peer) {
-        return parts.standing().leader() == parts.memberId()
-                && parts.standing().confState().voters().contains(peer);
+        return group.leads()
+                && group.status().confState().voters().contains(peer);
     }
 
     /**
@@ -99,8 +107,8 @@ public final class Rejoin {
      */
     void receiveLoss(long peer, Loss loss, boolean isSelfIntact) {
         unawareSinceNanos.remove(peer);
-        ConfState conf = parts.standing().confState();
-        if (parts.standing().leader() == 0) {
+        ConfState conf = group.status().confState();
+        if (group.status().leader() == 0) {
             withLoss.add(peer);
             warnIfStuck(conf, isSelfIntact);
         }
@@ -113,7 +121,7 @@ public final class Rejoin {
         }
         if (conf.voters().contains(peer)) {
             /* The peer must first store that it was a voter. Otherwise it would stay a learner. */
-            if (loss.wasVoter() && canSpare(peer, conf, this::isReachable)) {
+            if (loss.wasVoter() && canSpare(peer, conf, health::counts)) {
                 change(peer, ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
             }
         } else if (conf.learners().contains(peer)) {
@@ -124,7 +132,7 @@ public final class Rejoin {
 
     /** Handles a loss whose token this member has applied. Most such reports are only late, and stop by themselves. */
     void receiveRepairedLoss(long peer, Loss loss) {
-        long nowNanos = parts.host().loops().clock().nanos();
+        long nowNanos = loop.nanos();
         if (mayChange() && nowNanos
                 - unawareSinceNanos.computeIfAbsent(peer, ignored -> nowNanos) >= REPEAT_NANOS) {
             maybeEndRecovery(peer, loss, ConfChangeType.UPDATE_NODE);
@@ -132,8 +140,8 @@ public final class Rejoin {
     }
 
     private boolean mayChange() {
-        return parts.standing().leader() == parts.memberId()
-                && !parts.standing().confState().isJoint() && !isChangePending;
+        return group.leads()
+                && !group.status().confState().isJoint() && !isChangePending;
     }
 
     /**
@@ -144,27 +152,27 @@ public final class Rejoin {
     private void warnIfStuck(ConfState conf, boolean isSelfIntact) {
         long intactVoters = conf.voters().stream()
                 .filter(id -> !withLoss.contains(id)).count();
-        boolean canTell = conf.voters().contains(parts.memberId()) && !conf.isJoint()
+        boolean canTell = conf.voters().contains(group.memberId()) && !conf.isJoint()
                 && isSelfIntact;
         if (!canTell || intactVoters > conf.voters().size() / 2) {
             stuckSinceNanos = OptionalLong.empty();
             isStuck = false;
             return;
         }
-        long nowNanos = parts.host().loops().clock().nanos();
+        long nowNanos = loop.nanos();
         if (stuckSinceNanos.isEmpty()) {
             stuckSinceNanos = OptionalLong.of(nowNanos);
         }
         isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
         if (!hasWarned && isStuck) {
             hasWarned = true;
-            LOGGER.log(parts.standing().level(Level.ERROR, "nobody can be elected any more"),
+            LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
                     "nobody can be elected any more: too many voters have lost"
                             + " data, as after their disks were put back to copies that were not made"
                             + " at the same moment. Begin a new cluster with the state of the member whose"
                             + " log ends with the highest term, and then the highest index"
                             + " group={0,number,#} voters={1} in-order={2}",
-                    parts.config().group(), conf.voters().size(), intactVoters);
+                    group.id(), conf.voters().size(), intactVoters);
         }
     }
 
@@ -176,14 +184,10 @@ public final class Rejoin {
         return reachableOthers > others / 2;
     }
 
-    private boolean isReachable(long id) {
-        return id == parts.memberId() || parts.host().network().isConnected(id);
-    }
-
     /* Proposes the change with the token, if the peer has caught up. */
     private void maybeEndRecovery(long peer, Loss loss, ConfChangeType type) {
         CompletableFuture<?> unusedEnd = node.fullStatus()
-                .thenAccept(status -> parts.nodeLoop().execute(() -> {
+                .thenAccept(status -> loop.execute(() -> {
                     if (hasCaughtUp(peer, status) && mayChange()) {
                         change(peer, type, context(loss.token()));
                     }
@@ -196,16 +200,16 @@ public final class Rejoin {
     }
 
     private void change(long peer, ConfChangeType type, Bytes context) {
-        LOGGER.log(parts.standing().level(Level.INFO, "a member that lost data comes back"),
+        LOGGER.log(group.level(Level.INFO, "a member that lost data comes back"),
                 "a member that lost data comes back group={0,number,#}"
                         + " member={1} step={2}",
-                parts.config().group(), Long.toHexString(peer), type);
+                group.id(), Long.toHexString(peer), type);
         isChangePending = true;
         unawareSinceNanos.remove(peer);
         CompletableFuture<?> unusedEnd = changeMembership
                 .apply(new ConfChange.V2(ConfChangeTransition.AUTO,
                         List.of(new ConfChangeSingle(type, peer)), context))
-                .whenComplete((ignored, failure) -> parts.nodeLoop()
+                .whenComplete((ignored, failure) -> loop
                         .execute(() -> isChangePending = false));
     }
 

@@ -1,14 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
-import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.host.Losses;
-import io.jangada.raftnode.membership.Electorate;
-import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Decides whether this member may vote in a group. Raft is safe only if a voter remembers its votes and the entries that it acknowledged
@@ -67,15 +68,14 @@ public final class VotingRight {
 
     private final Start start;
     private final long group;
-    private final Standing standing;
-    private final Consumer<LocalEvent> core;
+    private final Supplier<AppliedMembership> membership;
+    private final Consumer<GroupEvent> events;
+    private final LogLevels levels;
     private final Losses losses;
     private final LongPredicate knowsMissingRun;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
     private final Set<Long> warned = new HashSet<>();
-    /** Written by the thread that starts the group, run by the node loop. */
-    private volatile Runnable changed = () -> {};
     /** The newest electorate in a peer's answer that includes this member. */
     private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
@@ -86,24 +86,21 @@ public final class VotingRight {
     private volatile State state;
 
     /**
-     * @param core gets an event when this member stops or starts to abstain; the core must abstain at first
+     * @param events learns when the state or the voters may have changed
      * @param knowsMissingRun whether a peer has named a run that the directory does not remember
      */
-    public VotingRight(Start start, Standing standing, Consumer<LocalEvent> core, Losses losses,
+    public VotingRight(Start start, Supplier<AppliedMembership> membership,
+            Consumer<GroupEvent> events, LogLevels levels, Losses losses,
             LongPredicate knowsMissingRun) {
         this.start = start;
         this.group = start.config().group();
-        this.standing = standing;
-        this.core = core;
+        this.membership = membership;
+        this.events = events;
+        this.levels = levels;
         this.losses = losses;
         this.knowsMissingRun = knowsMissingRun;
         state = losses.has(group) ? State.LOST_DATA : State.ASKING;
         hasRecovered = losses.hasRecovered(group);
-    }
-
-    /** From now on, {@code listener} runs when the state or the voters may have changed. Any thread. */
-    public void onChange(Runnable listener) {
-        changed = listener;
     }
 
     /** Whether {@code peer} surely knows that this member does not vote. Node loop. */
@@ -142,12 +139,12 @@ public final class VotingRight {
 
     /** Whether this member has applied all changes of membership that were committed when it started. */
     boolean knowsMembers() {
-        return standing.electorate().index() >= start.lastChange();
+        return membership.get().index() >= start.lastChange();
     }
 
     /** Whether this member is the only voter, as far as it knows. */
     boolean isAlone() {
-        ConfState conf = standing.confState();
+        ConfState conf = membership.get().confState();
         return conf.voters().equals(List.of(start.member())) && !conf.isJoint() && knowsMembers();
     }
 
@@ -163,7 +160,7 @@ public final class VotingRight {
     /** Starts to vote if enough peers have answered. Called when the group starts, and after each change of membership. */
     public void checkAnswers() {
         checkAnswers(0);
-        changed.run();
+        report();
     }
 
     /** Like {@link #checkAnswers()}, after {@code ticks} of 100 ms have passed. */
@@ -208,9 +205,9 @@ public final class VotingRight {
      * vote. So it uses a peer's newer electorate.
      */
     private List<Long> voters() {
-        Electorate newest = peersElectorate.index() > standing.electorate().index()
+        Electorate newest = peersElectorate.index() > membership.get().index()
                 ? peersElectorate
-                : standing.electorate();
+                : membership.get().electorate();
         return newest.voters().isEmpty()
                 ? start.config().members().stream().map(Member::id).distinct().toList()
                 : List.copyOf(newest.voters());
@@ -218,8 +215,7 @@ public final class VotingRight {
 
     private void startVoting() {
         state = State.VOTING;
-        core.accept(new LocalEvent.Abstain(false));
-        changed.run();
+        report();
     }
 
     /** Compares the promise in the answer of {@code peer} with the log that this run started with. */
@@ -249,7 +245,6 @@ public final class VotingRight {
         if (hasRecovered || state == State.LEFT_BEHIND || state == State.LOST_DATA) {
             return;
         }
-        core.accept(new LocalEvent.Abstain(true));
         if (isAlone()) {
             state = State.LEFT_BEHIND;
             log(Level.ERROR, "member votes alone in a group that has others, and abstains: its data"
@@ -262,7 +257,7 @@ public final class VotingRight {
                     " reason=\"" + why + "\"");
             losses.add(group);
         }
-        changed.run();
+        report();
     }
 
     /** Ends the recovery if {@code token}, from an applied change of membership, identifies this run's loss. */
@@ -277,8 +272,12 @@ public final class VotingRight {
         }
     }
 
+    private void report() {
+        events.accept(new GroupEvent.RecoveryAdvanced(votes()));
+    }
+
     private void log(Level level, String what, String more) {
-        LOGGER.log(standing.level(level, what),
+        LOGGER.log(levels.of(level, what, group),
                 "%s group=%s member=%x state=%s%s".formatted(what, group, start.member(),
                         state, more));
     }

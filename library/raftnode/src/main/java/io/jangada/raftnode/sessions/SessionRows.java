@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+
 /**
  * A {@link SessionTable} as rows in a state machine's storage. A call changes a few rows, however large the table is. All numbers have 64
  * bits, and no session has the ID 0.

@@ -61,7 +61,7 @@ public final class SessionTable {
     private long useCount;
     private long bytes;
     /** Null unless a state machine stores the table and is applying a batch. */
-    private @Nullable RowChanges changes;
+    private @Nullable ChangedRows changes;
 
     public SessionTable(SessionLimits limits) {
         this.limits = limits;
@@ -76,7 +76,7 @@ public final class SessionTable {
     }
 
     /** Records the changes of the {@linkplain SessionRows rows} in {@code target} from now on; null ends the recording. */
-    public void recordIn(@Nullable RowChanges target) {
+    public void recordIn(@Nullable ChangedRows target) {
         changes = target;
     }
 

@@ -5,7 +5,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.host.HostParts;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
@@ -50,26 +49,12 @@ final class FileSets {
         this.clusterId = clusterId;
         this.group = group;
         this.fileWork = fileWork;
-        root = root(snapshotDirectory, group);
+        root = snapshotDirectory.resolve(HexFormat.of().toHexDigits(group) + ".files");
         numbers = new AtomicLong(firstNumber);
     }
 
-    /** For the thread that starts the group. */
-    static FileSets of(HostParts host, long group) {
-        return new FileSets(host.disk(), host.snapshots().directory(), host.clusterId(), group,
-                host.fileWork(), host.random().nextLong());
-    }
-
-    private static Path root(Path snapshotDirectory, long group) {
-        return snapshotDirectory.resolve(HexFormat.of().toHexDigits(group) + ".files");
-    }
-
     /** Deletes all sets of a group that does not run. No crash brings a complete one back. */
-    static void deleteAll(HostParts host, long group) throws IOException {
-        deleteAll(host.disk(), root(host.snapshots().directory(), group));
-    }
-
-    private static void deleteAll(Disk disk, Path root) throws IOException {
+    void deleteAll() throws IOException {
         List<String> manifests = disk.list(root);
         for (String name : manifests) {
             disk.delete(root.resolve(name));
@@ -114,7 +99,7 @@ final class FileSets {
                 state.persist();
             }
         }
-        deleteAll(disk, root);
+        deleteAll();
         return needed.map(ReceivedFiles::at).orElse(held);
     }
 

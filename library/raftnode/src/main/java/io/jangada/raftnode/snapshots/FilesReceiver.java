@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+
 /** Receives a set of files. It writes each byte once, into the file that the state machine will get, and reads nothing back. */
 final class FilesReceiver implements Receiver {
     /** One force of a whole large file could take so long that the sender gives up. */

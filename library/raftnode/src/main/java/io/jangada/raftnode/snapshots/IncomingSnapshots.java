@@ -8,8 +8,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,8 @@ final class IncomingSnapshots {
     private static final int RECEIVED_MAX = 8;
 
     private final long group;
-    private final Supplier<Snapshots.Group> owner;
+    private final Executor loop;
+    private final Supplier<Snapshots.Owner> owner;
     private final SnapshotStore store;
     /** Null if the state machine takes only streams. */
     private final @Nullable FileSets sets;
@@ -40,14 +41,16 @@ final class IncomingSnapshots {
     /** Written by the node loop, read by the sinks. */
     private volatile boolean isStopped;
 
-    IncomingSnapshots(long group, Supplier<Snapshots.Group> owner, HostParts host,
-            @Nullable FileSets sets, Meters meters) {
+    IncomingSnapshots(long group, Executor loop, Supplier<Snapshots.Owner> owner,
+            SnapshotStore store,
+            @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
         this.group = group;
         this.owner = owner;
         this.sets = sets;
         this.meters = meters;
-        store = host.snapshots();
-        partial = new PartialSnapshot(host.nodeLoop(), host.fileWork());
+        this.loop = loop;
+        this.store = store;
+        this.partial = partial;
     }
 
     /**
@@ -157,7 +160,7 @@ final class IncomingSnapshots {
                 throw new IOException("the snapshot's members differ from those in its header");
             }
             meter.close();
-            owner.get().onNodeLoop(() -> received(header, snapshot));
+            loop.execute(() -> received(header, snapshot));
             return true;
         }
 

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import java.io.IOException;
+
 /** Thrown if a set of files is damaged or breaks a limit. In contrast to an error of the disk, a second attempt would not help. */
 final class InvalidFilesException extends IOException {
     private static final long serialVersionUID = 1;

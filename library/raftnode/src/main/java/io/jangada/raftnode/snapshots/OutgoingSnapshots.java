@@ -1,11 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import io.jangada.network.Network;
 import io.jangada.network.SnapshotSource;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.SnapshotProgress.Step;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +35,11 @@ final class OutgoingSnapshots {
     private record Offer(long index, long number) {}
 
     private final long group;
-    private final Supplier<Snapshots.Group> owner;
-    private final HostParts host;
+    private final Supplier<Snapshots.Owner> owner;
+    private final GroupLoop loop;
+    private final Network network;
+    private final Executor background;
+    private final LogLevels levels;
     private final Meters meters;
     private final SplittableRandom pauses;
     private final Map<Long, Offer> offers = new HashMap<>();
@@ -43,10 +49,14 @@ final class OutgoingSnapshots {
     private @Nullable SendableSnapshot newest;
     private boolean isStreamWanted;
 
-    OutgoingSnapshots(long group, Supplier<Snapshots.Group> owner, HostParts host, Meters meters) {
+    OutgoingSnapshots(long group, GroupLoop loop, Supplier<Snapshots.Owner> owner, Network network,
+            Executor background, LogLevels levels, Meters meters) {
         this.group = group;
         this.owner = owner;
-        this.host = host;
+        this.loop = loop;
+        this.network = network;
+        this.background = background;
+        this.levels = levels;
         this.meters = meters;
         pauses = new SplittableRandom(group);
     }
@@ -78,7 +88,7 @@ final class OutgoingSnapshots {
     /* A receiver keeps its part for the same time. */
     private void forgetWhenUnused(OutgoingFiles files) {
         long countBefore = offerCount;
-        host.nodeLoop().schedule(() -> {
+        loop.schedule(() -> {
             if (files.equals(newest) && (offerCount != countBefore || files.isBeingSent())) {
                 forgetWhenUnused(files);
             } else {
@@ -119,10 +129,10 @@ final class OutgoingSnapshots {
         }
         Level level = isAgain
                 ? Level.DEBUG
-                : host.instruments().levels().of(Level.INFO, "sending snapshot", group);
-        host.loops().background().execute(() -> transfer(level, snapshot, message, delivered -> {
+                : levels.of(Level.INFO, "sending snapshot", group);
+        background.execute(() -> transfer(level, snapshot, message, delivered -> {
             if (delivered && snapshot instanceof OutgoingFiles) {
-                owner.get().onNodeLoop(() -> delivered(peer, snapshot));
+                loop.execute(() -> delivered(peer, snapshot));
             }
             report(peer, delivered, offer, pauseNanos);
         }));
@@ -143,11 +153,11 @@ final class OutgoingSnapshots {
             Source source = new Source(snapshot, message.to());
             LOGGER.log(level, "sending snapshot group={0,number,#} to={1} index={2} bytes={3}",
                     group, Long.toHexString(message.to()), snapshot.at().index(), snapshot.bytes());
-            host.network().sendSnapshot(group, message, source, delivered);
+            network.sendSnapshot(group, message, source, delivered);
         } catch (IOException e) {
-            LOGGER.log(host.instruments().levels().of(Level.WARNING, "snapshot not sent", group),
+            LOGGER.log(levels.of(Level.WARNING, "snapshot not sent", group),
                     "snapshot not sent", e);
-            owner.get().onNodeLoop(() -> forget(snapshot));
+            loop.execute(() -> forget(snapshot));
             delivered.accept(false);
         }
     }
@@ -167,7 +177,7 @@ final class OutgoingSnapshots {
         if (delivered || pauseNanos == 0) {
             owner.get().reportSnapshot(peer, delivered);
         } else {
-            host.nodeLoop().schedule(() -> {
+            loop.schedule(() -> {
                 if (offer.equals(offers.get(peer))) {
                     owner.get().reportSnapshot(peer, false);
                 }
@@ -203,7 +213,7 @@ final class OutgoingSnapshots {
             try {
                 content.read(position, target);
             } catch (IOException e) {
-                owner.get().onNodeLoop(() -> {
+                loop.execute(() -> {
                     isStreamWanted |= e instanceof StreamWantedException;
                     forget(snapshot);
                 });

@@ -5,6 +5,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+
 /** A set of files from another member. Immutable. */
 record ReceivedFiles(FileSets sets, Path directory, Manifest manifest) implements ReceivedSnapshot {
 

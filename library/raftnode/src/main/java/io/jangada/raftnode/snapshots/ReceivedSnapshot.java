@@ -4,6 +4,7 @@ package io.jangada.raftnode.snapshots;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
+
 /** A snapshot from another member, complete and durable. It stays on the disk at least until it is released. Immutable. */
 public interface ReceivedSnapshot {
 

@@ -3,6 +3,7 @@ package io.jangada.raftnode.snapshots;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+
 /** Writes a snapshot to the disk while it arrives. For one thread at a time, which may block. */
 interface Receiver {
 

@@ -1,27 +1,27 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import io.jangada.network.Network;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.SnapshotProgress;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.host.HostParts;
-import io.jangada.raftnode.host.Instruments;
-import io.jangada.raftnode.host.SnapshotSlots;
-import io.jangada.raftnode.membership.GroupPeers;
-import io.jangada.raftnode.membership.MemberAddresses;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.peers.GroupPeers;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.disk.DiskFullException;
@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ public final class Snapshots implements SnapshotSource {
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** The operations of the group that its snapshots need. Any thread may call them. */
-    public interface Group {
+    public interface Owner {
         /**
          * Takes the state machine's state on the apply loop, and calls {@code then} with it in the background.
          */
@@ -58,12 +59,6 @@ public final class Snapshots implements SnapshotSource {
 
         /** The index of the last applied entry. */
         public long applied();
-
-        /** The current membership. */
-        ConfState confState();
-
-        /** Runs {@code task} on the node loop. */
-        void onNodeLoop(Runnable task);
 
         /**
          * Reports that the state up to {@code at} is durable. The group removes old log entries and
@@ -89,11 +84,6 @@ public final class Snapshots implements SnapshotSource {
         /** Reports a complete snapshot from the leader. Node loop. */
         void received(Message.InstallSnapshot header);
 
-        /**
-         * Reports that the local state could not be made durable, so that the member cannot
-         * continue.
-         */
-        void failed(Exception failure);
     }
 
     private record Restore(ReceivedSnapshot snapshot, Meters.Meter meter) {}
@@ -102,8 +92,8 @@ public final class Snapshots implements SnapshotSource {
     private final SnapshotStore store;
     private final SnapshotSlots slots;
     private final Executor fileWork;
-    private final Clock clock;
-    private final Instruments instruments;
+    private final GroupLoop loop;
+    private final LogLevels levels;
     private final GroupPeers peers;
     private final long snapshotCount;
     private final boolean isPersistent;
@@ -137,37 +127,35 @@ public final class Snapshots implements SnapshotSource {
     private boolean fileFailed;
     private long fileFailedNanos;
     /** Written once, before any loop has a task of this group. */
-    private @Nullable Group attached;
+    private @Nullable Owner attached;
 
     /**
      * Does nothing before a group is attached.
      *
      * @throws IllegalArgumentException if the state machine has file snapshots, but no storage
      */
-    public Snapshots(GroupConfig config, HostParts host, GroupPeers peers,
-            StateMachine<?> machine) {
-        this.peers = peers;
-        isPersistent = machine.isPersistent();
+    public Snapshots(GroupConfig config, GroupLoop loop, StateMachine<?> machine, GroupPeers peers,
+            SnapshotDirectory directory, SnapshotSlots slots,
+            Network network, EventLoop nodeLoop, Executor background, LogLevels levels,
+            RandomGenerator random) {
         group = config.group();
         snapshotCount = config.snapshotCount();
-        store = host.snapshots();
-        slots = host.snapshotSlots();
-        fileWork = host.fileWork();
-        clock = host.loops().clock();
-        instruments = host.instruments();
-        sets = machine.hasFileSnapshots() ? FileSets.of(host, group) : null;
+        this.levels = levels;
+        this.loop = loop;
+        this.peers = peers;
+        this.slots = slots;
+        isPersistent = machine.isPersistent();
+        store = directory.store();
+        fileWork = directory.fileWork();
+        sets = machine.hasFileSnapshots() ? directory.sets(group, random.nextLong()) : null;
         if (sets != null && !isPersistent) {
             throw new IllegalArgumentException("the state machine of group " + group
                     + " has file snapshots, so isPersistent must return true");
         }
-        incoming = new IncomingSnapshots(group, this::owner, host, sets, meters);
-        outgoing = new OutgoingSnapshots(group, this::owner, host, meters);
-    }
-
-    /** Deletes all snapshots of a group that does not run, durably. Any thread that may block. */
-    public static void deleteAll(HostParts host, long group) throws IOException {
-        FileSets.deleteAll(host, group);
-        host.snapshots().deleteGroup(group);
+        incoming = new IncomingSnapshots(group, loop, this::owner, store, sets,
+                new PartialSnapshot(nodeLoop, fileWork), meters);
+        outgoing = new OutgoingSnapshots(group, loop, this::owner, network, background, levels,
+                meters);
     }
 
     /**
@@ -183,11 +171,11 @@ public final class Snapshots implements SnapshotSource {
     }
 
     /** Attaches the group. Before that, its recovery has already used this object. */
-    public void attach(Group owner) {
+    public void attach(Owner owner) {
         attached = owner;
     }
 
-    private Group owner() {
+    private Owner owner() {
         return Objects.requireNonNull(attached);
     }
 
@@ -216,12 +204,9 @@ public final class Snapshots implements SnapshotSource {
         Set<Long> members = peers.present();
         SendableSnapshot newest = outgoing.newest();
         if (newest != null && isEnough(newest.at(), firstIndex - 1, members)) {
-            Bytes addresses = peers.encode();
             return new Snapshot(newest.at().last(), newest.at().confState(),
-                    newest instanceof OutgoingFiles
-                            ? MemberAddresses.encode(MemberAddresses.decode(addresses),
-                                    Manifest.OFFERED)
-                            : addresses);
+                    MemberAddresses.encode(peers.roster(),
+                            newest instanceof OutgoingFiles ? Manifest.OFFERED : Bytes.EMPTY));
         }
         makeFile();
         throw new SnapshotTemporarilyUnavailableException();
@@ -233,7 +218,7 @@ public final class Snapshots implements SnapshotSource {
      */
     private static boolean isEnough(AppliedState at, long indexMin, Set<Long> members) {
         return at.index() >= indexMin
-                && GroupPeers.ids(at.confState()).containsAll(members);
+                && AppliedMembership.ids(at.confState()).containsAll(members);
     }
 
     /*
@@ -257,7 +242,7 @@ public final class Snapshots implements SnapshotSource {
     }
 
     private boolean mayRetryFile() {
-        return clock.nanos() - fileFailedNanos >= RETRY_NANOS;
+        return loop.nanos() - fileFailedNanos >= RETRY_NANOS;
     }
 
     /**
@@ -295,7 +280,7 @@ public final class Snapshots implements SnapshotSource {
                     new IllegalStateException("no snapshot: the member has no state yet"));
         }
         CompletableFuture<AppliedState> taken = requests.add();
-        owner().onNodeLoop(this::serveRequests);
+        loop.execute(this::serveRequests);
         return taken;
     }
 
@@ -351,7 +336,7 @@ public final class Snapshots implements SnapshotSource {
                     state.persist();
                 }
                 AppliedState at = state.at();
-                owner().onNodeLoop(() -> {
+                loop.execute(() -> {
                     if (!writing) {
                         slots.release(group);
                     }
@@ -363,9 +348,9 @@ public final class Snapshots implements SnapshotSource {
                 writeFile(state, fileWanted, target);
             }
         } catch (IOException | RuntimeException e) {
-            owner().failed(e);
+            loop.fail(e);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
-            owner().failed(new IllegalStateException("the state cannot be written", own));
+            loop.fail(new IllegalStateException("the state cannot be written", own));
         }
     }
 
@@ -375,7 +360,7 @@ public final class Snapshots implements SnapshotSource {
             SendableSnapshot made = target == null
                     ? writeStream(state)
                     : OutgoingFiles.make(target, state, meters);
-            owner().onNodeLoop(() -> {
+            loop.execute(() -> {
                 slots.release(group);
                 outgoing.replace(made);
                 writing = false;
@@ -390,15 +375,15 @@ public final class Snapshots implements SnapshotSource {
             LOGGER.log(
                     isStopped
                             ? Level.DEBUG
-                            : instruments.levels().of(Level.WARNING, "snapshot not written", group),
+                            : levels.of(Level.WARNING, "snapshot not written", group),
                     "snapshot not written", e);
-            owner().onNodeLoop(() -> {
+            loop.execute(() -> {
                 slots.release(group);
                 busy = busy && isPersistent;
                 writing = false;
                 madeIndex = isPersistent ? 0 : madeIndex;
                 fileFailed = true;
-                fileFailedNanos = clock.nanos();
+                fileFailedNanos = loop.nanos();
                 if (!isStopped) {
                     owner().notWritten(e);
                 }

@@ -5,6 +5,7 @@ import io.jangada.wal.SnapshotReceiver;
 import io.jangada.wal.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+
 /** Receives a {@link StreamSnapshot}. */
 record StreamReceiver(SnapshotStore store, SnapshotReceiver file) implements Receiver {
 

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import java.io.IOException;
+
 /** Ends a transfer of files to a peer that takes only streams: see {@link Manifest#PROBE_BYTES}. */
 final class StreamWantedException extends IOException {
     private static final long serialVersionUID = 1;

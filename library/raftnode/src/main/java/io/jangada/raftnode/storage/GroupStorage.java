@@ -2,6 +2,7 @@
 package io.jangada.raftnode.storage;
 
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.InvariantViolation;
@@ -14,8 +15,6 @@ import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raft.storage.Storage;
 import io.jangada.raft.storage.UnavailableException;
-import io.jangada.raftnode.host.LogMemory;
-import io.jangada.raftnode.host.Turns;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +36,7 @@ public final class GroupStorage implements Storage {
     private final long ownBytesMax;
     private final LogMemory hostMemory;
     private final LogMemory.Share share;
-    private final Turns.Place place;
+    private final FairScheduler.Flow flow;
     /** The first index of each term. The first key is the index before the log's first entry. */
     private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
     private final TreeSet<Long> confChanges = new TreeSet<>();
@@ -45,7 +44,6 @@ public final class GroupStorage implements Storage {
     private long lastTerm;
     private long applied;
     private long useCount;
-    private boolean isReleased;
 
     /**
      * An empty log.
@@ -55,18 +53,18 @@ public final class GroupStorage implements Storage {
      * @param bytesMax the size of the committed entries in memory, unless {@code hostMemory} allows less
      */
     public GroupStorage(SnapshotSource source, SlabPool slabs, long bytesMax,
-            LogMemory hostMemory, Turns.Place place) {
+            LogMemory hostMemory, FairScheduler.Flow flow) {
         memory = new MemoryStorage(source, slabs);
-        pages = new Pages(place::mayRead);
+        pages = new Pages(flow::mayRead);
         ownBytesMax = bytesMax;
         this.hostMemory = hostMemory;
         share = hostMemory.newShare(this::giveBack);
-        this.place = place;
+        this.flow = flow;
     }
 
-    /** The group's place among those of its host. */
-    public Turns.Place place() {
-        return place;
+    /** The group's flow among those of its host. */
+    public FairScheduler.Flow flow() {
+        return flow;
     }
 
     /** The group's part of the memory and the disk. */
@@ -91,12 +89,12 @@ public final class GroupStorage implements Storage {
 
     @Override
     public boolean mayApply() {
-        return place.mayApply();
+        return flow.mayApply();
     }
 
     @Override
     public boolean maySend(long peer) {
-        return place.maySend(peer);
+        return flow.maySend(peer);
     }
 
     @Override
@@ -169,6 +167,14 @@ public final class GroupStorage implements Storage {
         return memory.snapshot();
     }
 
+    /**
+     * The term and the commit index that are durable here. The log may be longer, and become shorter again: the leader of this term may
+     * replace entries of an earlier one.
+     */
+    public EntryId durable() {
+        return new EntryId(memory.initialState().hardState().term(), committed());
+    }
+
     public void setHardState(HardState saved) {
         memory.setHardState(saved);
     }
@@ -217,14 +223,14 @@ public final class GroupStorage implements Storage {
 
     /** Records that the apply loop gets {@code entries}. */
     public void applying(List<Entry> entries) {
-        place.addApplying(bytes(entries));
+        flow.addApplying(bytes(entries));
     }
 
     /** Records that the apply loop is done with {@code entries}. */
     public void applied(List<Entry> entries) {
         appliedTo(entries.getLast().index());
         useCount++;
-        place.addApplying(-bytes(entries));
+        flow.addApplying(-bytes(entries));
         shareMemory();
     }
 
@@ -246,13 +252,12 @@ public final class GroupStorage implements Storage {
         pages.dropTo(Long.MAX_VALUE);
         share.resize(0);
         share.leave();
-        place.leave();
-        isReleased = true;
+        flow.leave();
     }
 
-    /** Whether the group has stopped. */
-    public boolean isReleased() {
-        return isReleased;
+    /** Whether the host has other groups. */
+    public boolean isMemoryShared() {
+        return hostMemory.isShared();
     }
 
     private void shareMemory() {
@@ -268,7 +273,7 @@ public final class GroupStorage implements Storage {
 
     /* Entries that the state machine is about to get stay: they would have to be read back at once. */
     private long lastSpare() {
-        boolean lags = applied + 1 < memory.firstIndex() || place.isApplyLoopBehind();
+        boolean lags = applied + 1 < memory.firstIndex() || flow.isApplyLoopBehind();
         return lags ? committed() : Math.min(applied, lastIndex());
     }
 

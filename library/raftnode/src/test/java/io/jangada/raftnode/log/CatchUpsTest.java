@@ -25,7 +25,7 @@ final class CatchUpsTest {
         return new CatchUps(
                 GroupConfig.builder(1, GroupStart.NEW, List.of(new Member(1, List.of())))
                         .catchUpEntries(catchUpEntries).build(),
-                loops.clock());
+                loops.clock(), peer -> false);
     }
 
     private long cutMax(CatchUps catchUps, long to) {

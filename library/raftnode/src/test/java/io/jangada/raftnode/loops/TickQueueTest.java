@@ -22,7 +22,7 @@ class TickQueueTest {
 
     @Test
     void aTaskWaitsForOneBatchAndAllTicksRunInOrder() {
-        TickQueue queue = new TickQueue(loop, loops.clock());
+        TickQueue queue = new TickQueue(loop, loops.clock(), 0);
         List<Integer> beforeTask = new ArrayList<>();
         loop.execute(() -> {
             IntStream.range(0, TICKS).forEach(group -> queue.execute(() -> ticked.add(group)));
@@ -38,7 +38,7 @@ class TickQueueTest {
     @Test
     void slowTicksLeaveTheLoopThreeTimesTheirDuration() {
         TickQueue queue = new TickQueue(loop,
-                () -> Duration.ofMillis(ticked.size() / TickQueue.BATCH_MAX).toNanos());
+                () -> Duration.ofMillis(ticked.size() / TickQueue.BATCH_MAX).toNanos(), 0);
         loop.execute(() -> IntStream.range(0, TICKS)
                 .forEach(group -> queue.execute(() -> ticked.add(group))));
 

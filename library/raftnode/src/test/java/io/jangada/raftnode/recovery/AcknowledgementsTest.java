@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.membership.Standing;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -21,9 +20,8 @@ class AcknowledgementsTest {
     private static final GroupReport ASKS = report(GroupSet.of(Set.of(1L)), Map.of());
     private static final GroupReport VOTES = report(GroupSet.NONE, Map.of());
 
-    private final Standing standing = new Standing(1, 1, 5, 100,
-            ConfState.ofVoters(List.of(1L, 2L, 3L)));
-    private final Acknowledgements acknowledgements = new Acknowledgements(standing);
+    private ConfState conf = ConfState.ofVoters(List.of(1L, 2L, 3L));
+    private final Acknowledgements acknowledgements = new Acknowledgements();
 
     private static Message ack(long from, long term, long index) {
         return new Message.AppendResponse(from, 1, term, index);
@@ -51,33 +49,33 @@ class AcknowledgementsTest {
     @Test
     void votersAcknowledgementsCountOnlyOnceItHasRuledOutALoss() {
         Message heartbeat = new Message.HeartbeatResponse(2, 1, 5, 3);
-        assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS)).isFalse();
-        assertThat(acknowledgements.counts(heartbeat, ASKS)).isFalse();
-        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isFalse();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS, conf)).isFalse();
+        assertThat(acknowledgements.counts(heartbeat, ASKS, conf)).isFalse();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isFalse();
         assertThat(acknowledgements.takePromise(2)).isEqualTo(EntryId.ZERO);
-        assertThat(acknowledgements.counts(ack(2, 5, 90), VOTES)).isTrue();
-        assertThat(acknowledgements.counts(heartbeat, VOTES)).isTrue();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), VOTES, conf)).isTrue();
+        assertThat(acknowledgements.counts(heartbeat, VOTES, conf)).isTrue();
         assertThat(acknowledgements.takePromise(2)).isEqualTo(new EntryId(5, 90));
     }
 
     @Test
     void learnersAcknowledgementsCountBeforeAndAfterItsPromotion() {
-        standing.confState(100, new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(),
-                false));
-        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN))).isTrue();
+        conf = new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(),
+                false);
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isTrue();
         acknowledgements.promoted(2, TOKEN);
-        standing.confState(100, ConfState.ofVoters(List.of(1L, 2L, 3L)));
-        assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN))).isTrue();
+        conf = ConfState.ofVoters(List.of(1L, 2L, 3L));
+        assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN), conf)).isTrue();
         assertThat(acknowledgements.counts(ack(2, 5, 91),
-                lost(TOKEN + 1))).isFalse();
+                lost(TOKEN + 1), conf)).isFalse();
     }
 
     @Test
     void theTermOfAVoteIsAcknowledgedWithIt() {
-        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, false), VOTES))
+        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, false), VOTES, conf))
                 .isTrue();
         assertThat(acknowledgements.takePromise(2)).isEqualTo(EntryId.ZERO);
-        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, true), VOTES))
+        assertThat(acknowledgements.counts(new Message.VoteResponse(2, 1, 6, true), VOTES, conf))
                 .isTrue();
         assertThat(acknowledgements.takePromise(2)).isEqualTo(new EntryId(6, 0));
     }
@@ -85,7 +83,7 @@ class AcknowledgementsTest {
     @Test
     void requestsOfAnybodyAreHeard() {
         assertThat(acknowledgements.counts(
-                new Message.VoteRequest(2, 1, 6, new EntryId(5, 100), false), lost(TOKEN)))
+                new Message.VoteRequest(2, 1, 6, new EntryId(5, 100), false), lost(TOKEN), conf))
                 .isTrue();
     }
 }

@@ -3,15 +3,15 @@ package io.jangada.raftnode.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.host.Losses;
-import io.jangada.raftnode.membership.Electorate;
-import io.jangada.raftnode.membership.Standing;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Run;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ class VotingRightTest {
     private static final long TOKEN = 77;
     private static final EntryId AT_START = new EntryId(5, 100);
 
-    private final List<LocalEvent> core = new ArrayList<>();
-    private final Standing standing = new Standing(GROUP, 1, 5, 100,
+    private final List<GroupEvent> events = new ArrayList<>();
+    private AppliedMembership membership = AppliedMembership.of(100,
             ConfState.ofVoters(List.of(1L, 2L, 3L)));
     private final OneLoss losses = new OneLoss();
     private final Set<Long> doubting = new HashSet<>();
@@ -37,8 +37,8 @@ class VotingRightTest {
     private VotingRight right() {
         GroupConfig config = GroupConfig.builder(GROUP, GroupStart.NEW,
                 List.of(member(1), member(2), member(3))).build();
-        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN), standing,
-                core::add, losses, doubting::contains);
+        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN),
+                () -> membership, events::add, LogLevels.UNCHANGED, losses, doubting::contains);
     }
 
     private static RecoveryAnswer answer(EntryId promise) {
@@ -101,7 +101,7 @@ class VotingRightTest {
     void abstainsUntilAMajorityHasAnsweredAndTheOthersHadTheirTime() {
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         right.checkAnswers();
-        assertThat(core).isEmpty();
+        assertThat(events).containsOnly(new GroupEvent.RecoveryAdvanced(false));
         right.receiveAnswer(9, answer(EntryId.ZERO));
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).isFalse();
@@ -110,7 +110,7 @@ class VotingRightTest {
         assertThat(right.votes()).isFalse();
         tick(1);
         assertThat(right.votes()).isTrue();
-        assertThat(core).last().isEqualTo(new LocalEvent.Abstain(false));
+        assertThat(events).last().isEqualTo(new GroupEvent.RecoveryAdvanced(true));
     }
 
     private void tick(int times) {
@@ -156,10 +156,10 @@ class VotingRightTest {
 
     @Test
     void theOnlyVoterAsksNobody() {
-        standing.confState(100, ConfState.ofVoters(List.of(1L)));
+        membership = AppliedMembership.of(100, ConfState.ofVoters(List.of(1L)));
         losses.coversAllGroups = true;
         right.checkAnswers();
-        assertThat(core).containsExactly(new LocalEvent.Abstain(false));
+        assertThat(events).containsOnly(new GroupEvent.RecoveryAdvanced(true));
         assertThat(right.votes()).isTrue();
     }
 

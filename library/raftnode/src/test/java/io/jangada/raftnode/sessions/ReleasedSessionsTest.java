@@ -31,7 +31,7 @@ class ReleasedSessionsTest {
 
     @Test
     void writesTheReleasedBytes() throws IOException {
-        var changes = new RowChanges();
+        var changes = new ChangedRows();
         table.recordIn(changes);
         table.open(7, 1_000);
         table.open(9, 2_000);

@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /** The receiver of a set of files, with content that a faulty peer might send, and with a disk that fails. */
 class FilesReceiverTest {
     private static final Path DIRECTORY = Path.of("/snap");

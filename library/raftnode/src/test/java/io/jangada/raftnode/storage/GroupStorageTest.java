@@ -12,8 +12,6 @@ import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.raftnode.host.LogMemory;
-import io.jangada.raftnode.host.Turns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +29,11 @@ final class GroupStorageTest {
     private final EventLoop nodeLoop = loops.loop("node", thrown -> {
         throw new AssertionError(thrown);
     });
-    private final Turns turns = new Turns(nodeLoop, loops.background(), peer -> false);
+    private final FairScheduler turns = new FairScheduler(nodeLoop, loops.background(),
+            peer -> false);
     private final LogMemory memory = new LogMemory(HOST_BYTES, () -> GROUPS);
     private final List<GroupStorage> logs = Stream.generate(() -> new GroupStorage(
-            () -> Snapshot.EMPTY, new SlabPool(0), 64 << 20, memory, turns.newPlace()))
+            () -> Snapshot.EMPTY, new SlabPool(0), 64 << 20, memory, turns.newFlow()))
             .limit(GROUPS).toList();
     /** The groups whose entry the apply loop has got, in order. */
     private final List<GroupStorage> applying = new ArrayList<>();
@@ -92,7 +91,7 @@ final class GroupStorageTest {
 
     @Test
     void committedEntriesLeaveMemoryWhileTheApplyLoopIsBehind() {
-        turns.newPlace().addApplying(Turns.APPLYING_BYTES_MAX);
+        turns.newFlow().addApplying(FairScheduler.APPLYING_BYTES_MAX);
 
         logs.forEach(GroupStorageTest::commit);
 
@@ -125,8 +124,8 @@ final class GroupStorageTest {
             commit(log);
             log.unloadTo(1);
             Runnable wake = () -> nodeLoop.execute(() -> maybeApply(log));
-            log.place().wakeWith(wake);
-            log.pages().readWith(from -> log.place().read(() -> nodeLoop.execute(() -> {
+            log.flow().wakeWith(wake);
+            log.pages().readWith(from -> log.flow().read(() -> nodeLoop.execute(() -> {
                 readCount++;
                 log.pages().loaded(FIRST);
                 wake.run();
@@ -136,7 +135,7 @@ final class GroupStorageTest {
 
         loops.runFor(Duration.ofMillis(1));
 
-        assertThat(applying).hasSize((int) (Turns.APPLYING_BYTES_MAX / COMMAND.size()) + 1);
+        assertThat(applying).hasSize((int) (FairScheduler.APPLYING_BYTES_MAX / COMMAND.size()) + 1);
         for (int i = 0; i < GROUPS; i++) {
             assertThat(readCount).isEqualTo(applying.size());
             applying.get(i).applied(FIRST);

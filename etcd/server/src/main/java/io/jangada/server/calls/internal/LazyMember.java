@@ -6,7 +6,7 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.internal.LazyGroup;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +29,7 @@ public final class LazyMember {
 
     private final RaftNode<?> node;
     private final EventLoop loop;
-    private final LazyGroup group;
+    private final GroupInternals group;
     /** Completes when the member has caught up; null while it is lazy. */
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> caughtUp = new AtomicReference<>(
             CompletableFuture.completedFuture(true));
@@ -43,7 +43,8 @@ public final class LazyMember {
     public LazyMember(RaftNode<?> node, EventLoop loop) {
         this.node = node;
         this.loop = loop;
-        group = LazyGroup.of(node::addObserver, LazyMember::changesOnlyKeys);
+        group = GroupInternals.of(node);
+        group.mayApplyLate(LazyMember::changesOnlyKeys);
     }
 
     /*

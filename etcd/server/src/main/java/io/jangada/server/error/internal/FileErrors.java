@@ -3,7 +3,6 @@ package io.jangada.server.error.internal;
 
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.network.files.internal.Denial;
-import io.jangada.server.internal.modules.LibraryExports;
 import java.io.FileNotFoundException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -15,9 +14,6 @@ import java.util.regex.Pattern;
 
 /** Finds a denied file among the causes of a failure, and explains it with its owner and the remedy. Thread-safe; reads the disk. */
 public final class FileErrors {
-    static {
-        LibraryExports.request();
-    }
 
     private static final int CAUSES_MAX = 10;
     /** java.io and RocksDB name the file only in their texts. The launcher's locale keeps these in English. */

@@ -5,7 +5,7 @@ import io.jangada.raft.Status;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.internal.Readiness;
 import io.jangada.server.internal.health.QuorumFacts.Split;
@@ -26,7 +26,7 @@ final class Observation {
 
     private final LocalMember member;
     private final RaftHost host;
-    private final GroupCondition condition;
+    private final GroupInternals condition;
     private final Duration electionTimeout;
     private final History history;
     /** The committed entries that each follower lacked, when this member last looked as the leader. */
@@ -35,7 +35,7 @@ final class Observation {
     Observation(LocalMember member, RaftHost host) {
         this.member = member;
         this.host = host;
-        condition = GroupCondition.of(member.node()::addObserver);
+        condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
         history = new History(member.nanos(), electionTimeout);
         member.node().addObserver(new RaftObserver() {

@@ -48,7 +48,7 @@ final class GroupSettings {
                 .proposalTimeout(config.requestTimeout()).preVote(config.preVote()).build();
     }
 
-    private static List<Member> members(Map<Long, List<String>> peerUrls) throws StartException {
+    static List<Member> members(Map<Long, List<String>> peerUrls) throws StartException {
         List<Member> members = new ArrayList<>();
         for (var member : peerUrls.entrySet()) {
             List<HostPort> addresses = new ArrayList<>();

@@ -2,9 +2,12 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.server.StartException;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.http.WarmUp;
+import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.Readiness;
 import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.internal.duties.Publisher;
@@ -69,7 +72,19 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         }
     }
 
+    /* The group has started with the URLs of a state that may have been behind the log, and a configuration wins over old entries. */
+    private void updateAddresses() {
+        try {
+            GroupInternals.of(group.member().node())
+                    .updateAddresses(GroupSettings.members(group.data().repair().peerUrls()));
+        } catch (StartException malformed) {
+            Loggers.SERVER.warn("the stored peer URLs are not used reason=\"{}\"",
+                    malformed.getMessage());
+        }
+    }
+
     private void open(ClientServices services) {
+        updateAddresses();
         ports.registry().open(services.services(), services.guards());
         ports.console().serve(services.access(), parts.peers());
         new Publisher(group.member(), EntryMemory.ofProcess(), this::published).start();

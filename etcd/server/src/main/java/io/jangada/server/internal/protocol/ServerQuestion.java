@@ -12,7 +12,6 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.raftnode.wire.internal.MessageTable.Kind;
-import io.jangada.server.internal.modules.LibraryExports;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,9 +26,6 @@ import java.util.Set;
 public sealed interface ServerQuestion {
     /** The tag of each kind, and the first version that knows it. */
     final class Tags {
-        static {
-            LibraryExports.request();
-        }
 
         public static final MessageTable<ServerQuestion> TABLE = new MessageTable<>(Set.of(),
                 List.of(

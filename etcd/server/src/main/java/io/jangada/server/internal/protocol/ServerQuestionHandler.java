@@ -6,7 +6,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.internal.GroupCondition;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.util.function.Consumer;
 
 /** Passes each {@link ServerQuestion} that arrives to the part of the server that answers it. Thread-safe; never blocks. */
@@ -17,14 +17,14 @@ public final class ServerQuestionHandler implements Answerer {
     private final Answerer leader;
     private final Answerer console;
     private final PeerSteps steps;
-    private final GroupCondition group;
+    private final GroupInternals group;
 
     /** {@code leader} and {@code console} get their questions as bytes, because their released API takes bytes. */
     public ServerQuestionHandler(RaftNode<?> node, Clock clock, Answerer leader, Answerer console) {
         this.leader = leader;
         this.console = console;
         steps = new PeerSteps(node, clock);
-        group = GroupCondition.of(node::addObserver);
+        group = GroupInternals.of(node);
     }
 
     @Override

@@ -10,8 +10,6 @@ import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.membership.Electorate;
-import io.jangada.raftnode.membership.MemberAddresses;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
@@ -82,10 +80,11 @@ public sealed interface PeerMessage {
      * @param keepsUp whether none of the sender's state machines lags; false before version 3
      * @param isLazy whether the sender is lazy in all its groups; false before version 3
      * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
+     * @param stalls the sender's parts that make no progress; since version 4, and left out if there are none
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
             GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp,
-            boolean isLazy, boolean knowsManyGroups) implements PeerMessage {
+            boolean isLazy, boolean knowsManyGroups, Stalls stalls) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;
@@ -110,6 +109,9 @@ public sealed interface PeerMessage {
             out.flag(keepsUp);
             out.flag(isLazy);
             out.flag(knowsManyGroups);
+            if (stalls.any()) {
+                out.flag(stalls.disk()).flag(stalls.apply());
+            }
         }
 
         private static Introduction read(FieldReader in) {
@@ -127,9 +129,10 @@ public sealed interface PeerMessage {
             boolean keepsUp = in.hasMore() && in.flag();
             boolean isLazy = in.hasMore() && in.flag();
             boolean knowsManyGroups = in.hasMore() && in.flag();
+            Stalls stalls = in.hasMore() ? new Stalls(in.flag(), in.flag()) : Stalls.NONE;
             return new Introduction(new Report(run, follows, known, asks, durable, losses),
                     addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
-                    knowsManyGroups);
+                    knowsManyGroups, stalls);
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {

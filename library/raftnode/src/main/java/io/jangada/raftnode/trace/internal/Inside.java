@@ -3,10 +3,6 @@ package io.jangada.raftnode.trace.internal;
 
 import io.jangada.raft.Status;
 import io.jangada.raft.node.Channels;
-import io.jangada.raftnode.trace.internal.ElectionStep;
-import io.jangada.raftnode.trace.internal.LogOutline;
-import io.jangada.raftnode.trace.internal.MessageCount;
-import io.jangada.raftnode.trace.internal.ReadySummary;
 import java.util.List;
 
 /**

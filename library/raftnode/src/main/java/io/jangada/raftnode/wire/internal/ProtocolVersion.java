@@ -11,5 +11,7 @@ public enum ProtocolVersion {
     /** Release 33288d1e. */
     V2,
     /** Release 11432c9b. */
-    V3
+    V3,
+    /** The release after 11432c9b. */
+    V4
 }

@@ -9,7 +9,6 @@ import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.membership.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
@@ -51,7 +50,9 @@ class PeerMessageTest {
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     /** The kinds to which a later version can add fields. */
-    private static final List<PeerMessage> EXTENSIBLE = List.of(introduction(true, true),
+    private static final List<PeerMessage> EXTENSIBLE = List.of(
+            new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
+                    new Stalls(false, true)),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
@@ -107,7 +108,7 @@ class PeerMessageTest {
                 .contains(introduction(false, false));
         assertThat(PeerMessage.decode(sample(V1, "introduction"))).contains(
                 new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false,
-                        false));
+                        false, Stalls.NONE));
     }
 
     @Test
@@ -270,7 +271,7 @@ class PeerMessageTest {
         Skips skips = new Skips(Map.of(1L, Set.of(new EntryId(2, 1), new EntryId(1, 9))),
                 Set.of(7L));
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.of(Set.of(4L)), 1234, skips, keepsUp,
-                isLazy, isLazy);
+                isLazy, isLazy, Stalls.NONE);
     }
 
     /** An introduction with every field filled for so many groups. */
@@ -283,7 +284,7 @@ class PeerMessageTest {
                 report(all, byGroup(groups, EntryId.ZERO),
                         byGroup(groups, new Report.Loss(1, true))),
                 List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
-                new Skips(skipped, skipped.keySet()), true, true, true);
+                new Skips(skipped, skipped.keySet()), true, true, true, Stalls.NONE);
     }
 
     private static Report report(GroupSet asks, Map<Long, EntryId> durable,

@@ -1,0 +1,72 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.gossip;
+
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.recovery.VotingGroup;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Decides for which groups a peer's report of a removal holds. An application may destroy its data on such a report, so a doubtful one
+ * does not count. Thread-safe: concurrent collections.
+ *
+ * <p>A refused connection names no group. It only says that the peer has removed this member from the groups that it ran then.
+ */
+public final class RemovalNotices {
+    private final Peers peers;
+    private final Executor nodeLoop;
+    private final Groups<VotingGroup> groups;
+    private final Set<Long> refusing = ConcurrentHashMap.newKeySet();
+
+    public RemovalNotices(Peers peers, Executor nodeLoop, Groups<VotingGroup> groups) {
+        this.peers = peers;
+        this.nodeLoop = nodeLoop;
+        this.groups = groups;
+    }
+
+    /** Handles a {@code Removed} message. It may have been under way while this member was added again. */
+    public static void receive(VotingGroup group, long peer, PeerMessage.Removed notice) {
+        GroupStatus status = group.status();
+        long known = status.electorate().index();
+        boolean isOutdated = known == 0 || (notice.index() != 0 && notice.index() < known);
+        if (status.isRemoved() || !isOutdated) {
+            group.loop().submit(new GroupEvent.RemovedBy(peer));
+        }
+    }
+
+    /** Records that {@code peer} talks to this member. */
+    public void heard(long peer) {
+        refusing.remove(peer);
+    }
+
+    /** Handles the refusal of a connection by {@code peer}. */
+    public void refusedBy(long peer) {
+        refusing.add(peer);
+        if (peers.isShared()) {
+            nodeLoop.execute(() -> groups.stream()
+                    .filter(group -> isShutOut(group, peer))
+                    .forEach(group -> group.loop().submit(new GroupEvent.RemovedBy(peer))));
+        } else { // The peer need not be a known member: it may have joined after the removal.
+            groups.stream().forEach(group -> group.loop().submit(new GroupEvent.RemovedBy(peer)));
+        }
+    }
+
+    /*
+     * If the group has committed an entry, a quorum has run it. If every quorum has a refusing member, one of those has run this group.
+     * That member may only lag, unless the leader has given this member up too.
+     */
+    private boolean isShutOut(VotingGroup group, long peer) {
+        GroupStatus status = group.status();
+        return (status.isRemoved()
+                || ((status.leader() == 0 || refusing.contains(status.leader()))
+                        && Generations.isPastStart(group.storage().durable())
+                        && !status.isMajority(voter -> !refusing.contains(voter))))
+                && group.members().contains(peer);
+    }
+}

@@ -1,0 +1,51 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.group;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raft.RoleName;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Electorate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+
+/**
+ * The state of a {@link Group} after its latest event. Immutable.
+ *
+ * @param leader 0 if this member knows none
+ * @param membership the one that the core uses
+ * @param isRemoved whether this member was removed, as far as it has heard
+ * @param votes whether recovery lets this member vote
+ * @param lacksRoom whether the log or the state waits for room on the disk
+ * @param isBacklogFull whether entries that wait for the state machine have used up the log's share of the disk
+ * @param refusal why this member refuses commands while disks are full
+ * @param lags whether this member tells its peers that the state machine lags
+ * @param unreadableNanos when this member last failed to read old entries
+ * @param failure what has stopped the group
+ */
+public record GroupStatus(long term, RoleName role, long leader, AppliedMembership membership,
+        Map<Long, Integer> priorities,
+        boolean isRemoved, boolean votes, boolean lacksRoom, boolean isBacklogFull,
+        Optional<DropReason> refusal, boolean lags,
+        boolean isAsleep, boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
+        Optional<Throwable> failure) {
+    public ConfState confState() {
+        return membership.confState();
+    }
+
+    public Electorate electorate() {
+        return membership.electorate();
+    }
+
+    /** See {@link AppliedMembership#isMajority}. */
+    public boolean isMajority(LongPredicate test) {
+        return membership.isMajority(test);
+    }
+
+    /** Whether this member counts as one with a full disk. */
+    public boolean isOwnDiskFull() {
+        return lacksRoom || isBacklogFull;
+    }
+}

@@ -1,0 +1,57 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.group;
+
+import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.loops.Loggers;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** The observers of a group. Belongs to the node loop, except {@link #tell}. */
+public final class Observers {
+    private static final Logger LOGGER = Loggers.named("membership.Standing");
+
+    private final Group group;
+    private final List<RaftObserver> observers = new CopyOnWriteArrayList<>();
+
+    public Observers(Group group) {
+        this.group = group;
+    }
+
+    /** Adds an observer, and reports the current state to it. */
+    public void add(RaftObserver observer) {
+        observers.add(observer);
+        GroupStatus status = group.status();
+        if (status.leader() != 0) {
+            Interrupts.clearAfter(() -> observer.leaderChanged(status.leader(), status.term()));
+        }
+        Interrupts.clearAfter(() -> observer.roleChanged(status.role(), status.term()));
+        if (status.isStopped()) {
+            Interrupts.clearAfter(() -> observer.stopped(status.failure()));
+        }
+    }
+
+    /** Calls all observers. */
+    public void tell(Consumer<RaftObserver> news) {
+        for (RaftObserver observer : observers) {
+            Interrupts.clearAfter(() -> news.accept(observer));
+        }
+    }
+
+    /** Reports the stop. An exception is only logged: the group has already stopped, and the host's other groups must go on. */
+    public void tellStopped() {
+        for (RaftObserver observer : observers) {
+            try {
+                Interrupts.clearAfter(() -> observer.stopped(group.status().failure()));
+            } catch (RuntimeException unexpected) {
+                LOGGER.log(group.level(Level.WARNING, "an observer has failed"),
+                        "an observer has failed while it was told that the group has stopped group="
+                                + group.id(),
+                        unexpected);
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.network.tcp.TcpNetwork;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+
+/** Checks that a group's configuration fits the host that starts it. */
+final class ConfigChecks {
+    private static final Logger LOGGER = Loggers.named("group.ConfigChecks");
+
+    private ConfigChecks() {}
+
+    /**
+     * Refuses a group that cannot run on the host of {@code memberId}.
+     *
+     * @param recordBytesMax the largest record of the host's log
+     * @throws IllegalArgumentException with the reason
+     */
+    static void check(GroupConfig config, long memberId, Network network, int recordBytesMax) {
+        String member = Long.toHexString(memberId);
+        if (config.members().stream().noneMatch(one -> one.id() == memberId)) {
+            throw new IllegalArgumentException(
+                    "member " + member + " is not among the members of group " + config.group());
+        }
+        if (config.members().size() > 1 && network instanceof TcpNetwork tcp
+                && tcp.boundAddresses().isEmpty()) {
+            throw new IllegalArgumentException("group " + config.group() + " has other members,"
+                    + " and member " + member + " does not listen for them");
+        }
+        int bytesMax = config.limits().proposalBytesMax();
+        if (bytesMax > recordBytesMax - Envelope.HEADER_BYTES) {
+            throw new IllegalArgumentException("proposalBytesMax is " + bytesMax
+                    + ", which does not fit into a record of the log: recordBytesMax is "
+                    + recordBytesMax + ", " + Envelope.HEADER_BYTES + " of them for the envelope");
+        }
+    }
+
+    /** Warns if the peers look for this member at other ports than {@code bound}. This is no error: the network may map ports. */
+    static void compareAddresses(GroupConfig config, long member, List<HostPort> bound,
+            LogLevels levels) {
+        List<HostPort> configured = config.members().stream().filter(one -> one.id() == member)
+                .flatMap(one -> one.addresses().stream()).toList();
+        boolean isReached = configured.stream().anyMatch(address -> bound.stream()
+                .anyMatch(own -> own.port() == address.port()));
+        if (!configured.isEmpty() && !bound.isEmpty() && !isReached) {
+            LOGGER.log(
+                    levels.of(Level.WARNING,
+                            "the member listens at another port", config.group()),
+                    "member " + Long.toHexString(member)
+                            + " listens at " + bound + ", but the other members look for it at "
+                            + configured
+                            + ": unless that leads here, correct RaftHostBuilder.listen or the"
+                            + " member's address in GroupConfig.members");
+        }
+    }
+}

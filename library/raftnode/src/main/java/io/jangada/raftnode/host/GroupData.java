@@ -1,0 +1,133 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raft.StorageAppend;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.peers.StoredMembers;
+import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the beginning and the end of a group's data. Each takes effect with one batch of the log. The group does not run meanwhile, and
+ * the caller holds its {@linkplain GroupLocks lock}. All methods but {@link #stored} block. Thread-safe: immutable.
+ */
+record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
+        StoredMembers members, PromiseLedger ledger,
+        BooleanSupplier closing) {
+    StoredGroup stored(long group) {
+        return writer.stored(group);
+    }
+
+    /** Makes the last writes of a stopped group durable. Otherwise they would follow those of its next start. */
+    void release(long group) throws IOException {
+        onWalLoop(group, () -> {
+            writer.release(group);
+            return true;
+        });
+    }
+
+    /** Lets the group's log begin after {@code first}, with {@code state} if there is one. A member that joins gets only the term. */
+    void begin(GroupConfig config, EntryId first, @Nullable StateWriter state)
+            throws IOException {
+        long group = config.group();
+        SnapshotMark mark = config.start() == GroupStart.JOIN
+                ? SnapshotMark.NONE
+                : new SnapshotMark(first, ConfState
+                        .ofVoters(config.members().stream().map(Member::id).sorted().toList()));
+        snapshots.deleteAll(group); // Left by an interrupted attempt.
+        if (state != null) {
+            NewGroup.write(snapshots.store(), group, mark, state);
+        }
+        // A reset reserves room, so that the mark and the hard state share a batch.
+        writeNow(group, true, mark, new HardState(first.term(), 0, mark.index()));
+    }
+
+    /** Lets a member that gave up its data join again. It has lost what it acknowledged, and must have recorded that before. */
+    void revive(long group) throws IOException {
+        snapshots.deleteAll(group);
+        replaceLog(group, Tombstone.NONE);
+    }
+
+    void discard(long group) throws IOException {
+        Tombstone before = Tombstone.of(stored(group));
+        members.discarded(group);
+        replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before);
+        snapshots.deleteAll(group);
+    }
+
+    void destroy(long group) throws IOException {
+        replaceLog(group, Tombstone.DESTROYING);
+        snapshots.deleteAll(group);
+        members.destroyed(group);
+        ledger.forget(group);
+        replaceLog(group, Tombstone.DESTROYED);
+    }
+
+    /** Completes a destruction that a crash or a failure has interrupted. */
+    void maybeFinishDestroying(long group) throws IOException {
+        if (Tombstone.of(stored(group)) == Tombstone.DESTROYING) {
+            destroy(group);
+        }
+    }
+
+    /* The term and the vote stay. A member without a term has promised nothing, and needs no tombstone. */
+    private void replaceLog(long group, Tombstone tombstone) throws IOException {
+        HardState last = stored(group).hardState();
+        if (!last.isEmpty()) {
+            writeNow(group, true, tombstone.mark(), new HardState(last.term(), last.vote(), 0));
+            release(group); // Deletes the segments that only this group needed.
+        }
+    }
+
+    void checkOpen() {
+        if (closing.getAsBoolean()) {
+            throw OpenHost.closed(memberId);
+        }
+    }
+
+    void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
+            throws IOException {
+        StorageAppend append = new StorageAppend(hardState, List.of(), Snapshot.EMPTY, List.of(),
+                null);
+        onWalLoop(group, () -> {
+            writer.writeNow(group, resets, mark, append);
+            return true;
+        });
+    }
+
+    private <T> T onWalLoop(long group, Callable<T> change) throws IOException {
+        FutureTask<T> writing = new FutureTask<>(change);
+        walLoop.executeAndWait(writing);
+        if (!writing.isDone()) {
+            checkOpen();
+            throw new InterruptedIOException("interrupted while group " + group + " was written");
+        }
+        if (writing.state() == Future.State.FAILED) {
+            switch (writing.exceptionNow()) {
+                case IOException failed -> throw failed;
+                case RuntimeException failed -> throw failed;
+                case Throwable failed -> throw new IllegalStateException(failed);
+            }
+        }
+        return writing.resultNow();
+    }
+}

@@ -1,0 +1,76 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.leadership.LeaderDrain;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that have started on a host. One that has stopped stays until it is started again, discarded or destroyed. No other part keeps a
+ * list of the groups: each gets a {@link #view}. Thread-safe: a concurrent map, which only {@link LifeCycle} changes.
+ */
+final class GroupRegistry {
+    private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
+
+    void add(RunningNode<?> node) {
+        groups.put(node.group().id(), node);
+    }
+
+    void remove(long group) {
+        groups.remove(group);
+    }
+
+    @Nullable
+    RunningNode<?> get(long group) {
+        return groups.get(group);
+    }
+
+    /** Whether the group has started, and has not stopped since. */
+    boolean runs(long group) {
+        RunningNode<?> node = groups.get(group);
+        return node != null && !node.loop().isStopped();
+    }
+
+    Collection<RunningNode<?>> all() {
+        return groups.values();
+    }
+
+    /** For a {@link LeaderDrain}. */
+    List<Supplier<CompletableFuture<Void>>> handOvers() {
+        return groups.values().stream()
+                .<Supplier<CompletableFuture<Void>>>map(node -> node.handOver()::begin).toList();
+    }
+
+    int count() {
+        return groups.size();
+    }
+
+    /** Shows one part of each group, and follows all changes. */
+    <P> Groups<P> view(Function<RunningNode<?>, P> part) {
+        return new Groups<>() {
+            @Override
+            public @Nullable P get(long group) {
+                RunningNode<?> node = groups.get(group);
+                return node == null ? null : part.apply(node);
+            }
+
+            @Override
+            public Stream<P> stream() {
+                return groups.values().stream().map(part);
+            }
+
+            @Override
+            public boolean isEmpty() {
+                return groups.isEmpty();
+            }
+        };
+    }
+}

@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.network.tcp.Compression;
+import io.jangada.network.tcp.TcpLimits;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.raftnode.DamagedLog;
+import io.jangada.raftnode.EventLoops;
+import io.jangada.raftnode.RaftMetrics;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.Disk;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of {@code RaftHostBuilder}, which describes them. Immutable.
+ *
+ * @param sessionIdleMax the idle time after which a session of a state machine expires; zero if it has no sessions
+ */
+public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
+        Path snapshotDirectory, WalConfig wal, long logDiskBytesMax,
+        DamagedLog damagedLog, Transport transport, int version, int applyThreads,
+        boolean balancesLeaders, boolean tracing, RaftMetrics metrics,
+        EventLoops loops, RandomGenerator random,
+        Function<StateMachine<?>, Duration> sessionIdleMax) {
+    /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
+    public record Transport(@Nullable Network plugged, List<HostPort> listen, @Nullable PeerTls tls,
+            Compression compression, TcpLimits limits) {}
+
+    long clusterId() {
+        return identity.clusterId();
+    }
+
+    long memberId() {
+        return identity.memberId();
+    }
+
+    Path peersDirectory() {
+        return AddressFile.directoryBeside(snapshotDirectory);
+    }
+}

@@ -1,0 +1,329 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.loops.GuardedMachine;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.Wal;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates, starts, stops and destroys the groups of a host. {@code RaftHost} describes the methods that it forwards to this class. The log
+ * alone tells what a group that does not run has become, so a call acts alike before and after a restart.
+ *
+ * <p>Thread-safe: a lock for each group.
+ */
+public final class LifeCycle {
+    private static final Logger LOGGER = Loggers.named("RaftHost");
+    /** How long a call waits for the last tasks of a stopped group. */
+    private static final long REST_SECONDS = 10;
+
+    private final OpenHost host;
+    private final GroupRegistry groups;
+    private final boolean logIsLost;
+    private final GroupData data;
+    private final GroupLocks locks = new GroupLocks();
+    /** The groups for which the log may still buffer records: they have run, or a call has failed. */
+    private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
+
+    /** See {@code HostedGroup}. */
+    public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
+
+    private interface Change<T> {
+        T make() throws IOException;
+    }
+
+    /** @param logIsLost whether the member has run before, and its log is new */
+    LifeCycle(OpenHost host, GroupData data, boolean logIsLost) {
+        this.host = host;
+        this.data = data;
+        this.logIsLost = logIsLost;
+        groups = host.groups;
+    }
+
+    /** Finds the stored groups. Called once, before the network starts. */
+    void open(Wal wal) {
+        for (StoredGroup group : wal.groups()) {
+            if (group.lastIndex() > 0) {
+                host.peers.expect(group.group());
+            }
+            if (Tombstone.of(group) != Tombstone.NONE
+                    || Generations.range(group.hardState().term()) > 0) {
+                host.peers.becomeShared();
+            }
+        }
+        for (StoredGroup group : wal.groups()) {
+            try {
+                data.maybeFinishDestroying(group.group());
+            } catch (IOException failed) { // The other groups can run nevertheless.
+                LOGGER.log(Level.WARNING,
+                        "files of a destroyed group not deleted group=" + group.group(), failed);
+            }
+        }
+    }
+
+    public List<Listed> list() {
+        data.checkOpen();
+        return host.writer.stored().stream()
+                .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group()))
+                .map(this::describe).toList();
+    }
+
+    private Listed describe(StoredGroup stored) {
+        long group = stored.group();
+        RunningNode<?> node = groups.get(group);
+        Set<Long> ids = new TreeSet<>(node == null
+                ? host.storedMembers.read(group, stored.mark().confState())
+                : node.group().members());
+        ids.add(host.settings.memberId());
+        return new Listed(group, Generations.of(stored.hardState().term()),
+                host.book().members(ids), groups.runs(group));
+    }
+
+    private void check(GroupConfig config) {
+        ConfigChecks.check(config, host.settings.memberId(), host.network(),
+                host.settings.wal().recordBytesMax());
+    }
+
+    public boolean create(GroupConfig config, int generation, @Nullable StateWriter state)
+            throws IOException {
+        check(config);
+        long group = config.group();
+        if (state != null && config.start() != GroupStart.NEW) {
+            throw new IllegalArgumentException("group " + group
+                    + " gets a first state, which needs GroupStart.NEW, not " + config.start());
+        }
+        EntryId first = state == null
+                ? Generations.emptyStart(generation)
+                : Generations.stateStart(generation);
+        return locked(group, () -> {
+            StoredGroup stored = data.stored(group);
+            if (hasReached(stored, generation) || (groups.runs(group) && stored.lastIndex() == 0)) {
+                return false;
+            }
+            settle(group);
+            if (hasReached(stored, generation)) { // By the records that the log still buffered.
+                return false;
+            }
+            makeRoom(stored);
+            maybeRecordLoss(config, false);
+            saveAddresses(config);
+            data.begin(config, first, state);
+            if (config.start() == GroupStart.NEW) {
+                host.peers.expect(group);
+            }
+            return true;
+        });
+    }
+
+    private static boolean hasReached(StoredGroup stored, int generation) {
+        return !stored.hardState().isEmpty()
+                && Generations.of(stored.hardState().term()) >= generation;
+    }
+
+    /** Removes the remains of an earlier generation that has no log here. */
+    private void makeRoom(StoredGroup stored) throws IOException {
+        if (stored.lastIndex() > 0) {
+            throw new IllegalArgumentException(
+                    "this host has generation " + Generations.of(stored.hardState().term())
+                            + " of group " + stored.group() + ": destroy it first");
+        }
+        if (!stored.hardState().isEmpty()) {
+            data.destroy(stored.group());
+        }
+    }
+
+    <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
+        data.checkOpen();
+        check(config);
+        return locked(config.group(), () -> {
+            settle(config.group());
+            return launch(config, machine);
+        });
+    }
+
+    public <R> RunningNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        requireNonNull(export, "export");
+        requireNonNull(config, "config");
+        requireNonNull(machine, "machine");
+        data.checkOpen();
+        check(config);
+        long group = config.group();
+        return locked(group, () -> {
+            if (!groups.runs(group)) {
+                settle(group);
+            }
+            if (groups.runs(group) || hasReached(data.stored(group), 0)) {
+                throw new IllegalArgumentException(
+                        "group " + group + " has begun on this host: call"
+                                + " start to continue it, or use an empty directory");
+            }
+            SnapshotMark first = new NewGroup(config, new GuardedMachine<>(machine),
+                    host.settings.identity(), host.snapshots, host.settings.random(), host.bursts)
+                    .firstSnapshot(export);
+            data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
+            return launch(config, machine);
+        });
+    }
+
+    private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
+            throws IOException {
+        long group = config.group();
+        saveAddresses(config);
+        prepareLog(config);
+        if (host.settings.transport().plugged() == null) {
+            ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
+                    host.bursts);
+        }
+        RunningNode<R> node = new RunningNode<>(host, config, machine,
+                (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState));
+        groups.add(node);
+        node.start();
+        if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
+            CompletableFuture<?> unusedEnd = node.stop();
+        }
+        data.checkOpen();
+        return node;
+    }
+
+    /* The addresses come before the log, so that every listed group has them. */
+    private void saveAddresses(GroupConfig config) {
+        if (host.peers.configure(config.group(), config.members())) {
+            host.book().save();
+        }
+    }
+
+    /** Replaces a tombstone: a new group becomes the next generation, and any other member returns as one that has lost data. */
+    private void prepareLog(GroupConfig config) throws IOException {
+        StoredGroup stored = data.stored(config.group());
+        Tombstone tombstone = Tombstone.of(stored);
+        if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW) {
+            EntryId first = Generations.emptyStart(Generations.of(stored.hardState().term()) + 1);
+            host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
+            data.begin(config, first, null);
+            return;
+        }
+        maybeRecordLoss(config, tombstone != Tombstone.NONE);
+        if (tombstone != Tombstone.NONE) {
+            data.revive(config.group());
+        }
+    }
+
+    /*
+     * Records a loss if the directory was used before and its log is gone: deleted, or damaged and set aside. Without that record, the
+     * next start would find the new, empty log and take the group for a new one.
+     */
+    private void maybeRecordLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
+        long group = config.group();
+        boolean isUnknown = data.stored(group).hardState().isEmpty();
+        if (wasGivenUp || (logIsLost && isUnknown)) {
+            host.memberFile.add(group);
+        }
+        boolean isGone = host.memberFile.has(group) && (wasGivenUp || isUnknown);
+        if (isGone && config.members().size() == 1 && !host.storedMembers.hadOthers(group)) {
+            data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
+            throw new IOException("member " + Long.toHexString(host.settings.memberId())
+                    + " has run before, but its log is gone, and group " + group
+                    + " has no other member to repair it: restore the member's directories, or"
+                    + " begin with empty ones");
+        }
+    }
+
+    public CompletableFuture<Void> stop(long group) {
+        RunningNode<?> node = groups.get(group);
+        if (node == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return GuardedFuture.of(node.stop().thenCompose(ignored -> node.released()));
+    }
+
+    public void discard(long group) throws IOException {
+        locked(group, () -> {
+            settle(group);
+            data.discard(group);
+            return true;
+        });
+    }
+
+    public void destroy(long group) throws IOException {
+        locked(group, () -> {
+            settle(group);
+            data.destroy(group);
+            return true;
+        });
+    }
+
+    private <T> T locked(long group, Change<T> change) throws IOException {
+        locks.lock(group);
+        try {
+            data.checkOpen();
+            return change.make();
+        } catch (IOException failed) {
+            unsettled.add(group);
+            throw failed;
+        } finally {
+            locks.unlock(group);
+        }
+    }
+
+    /** Ends all that an earlier start or call has left under way. Afterwards only the caller changes the group's data. */
+    private void settle(long group) throws IOException {
+        if (groups.runs(group)) {
+            throw new IllegalArgumentException(
+                    "group " + group + " was started here before, and runs: stop it first");
+        }
+        RunningNode<?> stopped = groups.get(group);
+        if (stopped != null) {
+            awaitRest(group);
+            stopped.peers().flush();
+            host.ledger.keepPromises(stopped.voting());
+            unsettled.add(group);
+            groups.remove(group);
+            host.introductions.changed(group);
+        }
+        if (unsettled.contains(group)) {
+            data.release(group);
+            unsettled.remove(group);
+        }
+        data.maybeFinishDestroying(group);
+    }
+
+    private void awaitRest(long group) throws IOException {
+        try {
+            stop(group).get(REST_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while group " + group + " stopped");
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("group " + group
+                    + " has stopped, but its state machine or a snapshot is still busy after "
+                    + REST_SECONDS + " s: wait for RaftHost.stop, and repeat the call", e);
+        }
+    }
+}

@@ -1,0 +1,377 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.network.HostPort;
+import io.jangada.network.Network;
+import io.jangada.network.tcp.TcpNetwork;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.storage.SlabPool;
+import io.jangada.raftnode.Answerer;
+import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.gossip.GossipGroup;
+import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.gossip.PeerRecovery;
+import io.jangada.raftnode.gossip.PeerRemovals;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.leadership.LeaderBalancer;
+import io.jangada.raftnode.leadership.LeaderDrain;
+import io.jangada.raftnode.loops.ApplyPool;
+import io.jangada.raftnode.loops.FileWork;
+import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.loops.LogBursts;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.loops.TickQueue;
+import io.jangada.raftnode.messages.Questions;
+import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.peers.AddressBook;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.peers.FormerGroups;
+import io.jangada.raftnode.peers.Heartbeats;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.StoredMembers;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.recovery.MemberFile;
+import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.raftnode.snapshots.SnapshotSlots;
+import io.jangada.raftnode.storage.FairScheduler;
+import io.jangada.raftnode.storage.LogMemory;
+import io.jangada.raftnode.storage.SlowDisk;
+import io.jangada.raftnode.storage.WalOpener;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.raftnode.trace.Instruments;
+import io.jangada.wal.SlotFile;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalIdentity;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+/**
+ * The open log, network and loops of a host, and the groups that run on them. {@code RaftHost} describes the methods that it forwards to
+ * this class. Thread-safe.
+ */
+public final class OpenHost {
+    /** The memory that the host keeps from compacted logs, to reuse it for growing ones. */
+    private static final long SLAB_BYTES_MAX = Math.min(64 << 20,
+            Runtime.getRuntime().maxMemory() / 16);
+
+    /** The memory for the logs of all groups. */
+    private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final long CLOSE_MILLIS = 5_000;
+    private static final int SNAPSHOTS_RETAINED = 3;
+
+    /* The parts that all groups share. Only the wiring in this package reads them. */
+    final HostSettings settings;
+    final Clock clock;
+    final GroupClock suspendableClock;
+    final EventLoop nodeLoop;
+    final TickQueue ticks;
+    final ApplyPool applyPool;
+    final FileWork fileWork;
+    final LogBursts bursts;
+    final Instruments instruments;
+    final GroupRegistry groups = new GroupRegistry();
+    final WalWriter writer;
+    final FairScheduler scheduler;
+    final SlabPool slabs = new SlabPool(SLAB_BYTES_MAX);
+    final LogMemory logMemory;
+    final SnapshotDirectory snapshots;
+    final SnapshotSlots snapshotSlots;
+    final Peers peers;
+    final StoredMembers storedMembers;
+    final FormerGroups formerGroups;
+    final Heartbeats heartbeats;
+    final UnknownGroups unknownGroups;
+    final MemberFile memberFile;
+    final PromiseLedger ledger;
+    final PeerRecovery recovery;
+    final Introductions introductions;
+    final LeaderBalancer balancer;
+    final Questions questions;
+
+    private final EventLoop walLoop;
+    private final HostNetwork transport;
+    private final SlotFile record;
+    private final LifeCycle lifeCycle;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new GuardedFuture<>();
+    /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
+    private volatile boolean isClosingFiles;
+
+    private OpenHost(HostSettings from, HostNetwork transport, EventLoop nodeLoop,
+            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record) throws IOException {
+        settings = from;
+        this.transport = transport;
+        this.nodeLoop = nodeLoop;
+        this.walLoop = walLoop;
+        this.record = record;
+        long memberId = from.memberId();
+        Network network = transport.network();
+        memberFile = new MemberFile(record, from.identity(), from.random().nextLong(), walLoop,
+                nodeLoop, this::fail);
+        Run run = memberFile.saved().run();
+
+        clock = from.loops().clock();
+        suspendableClock = new GroupClock(clock);
+        ticks = new TickQueue(nodeLoop, clock, run.nonce() >>> Integer.SIZE);
+        applyPool = new ApplyPool(from.loops(), memberId, from.applyThreads(), groups::count,
+                this::fail);
+        fileWork = new FileWork(from.loops().background());
+        bursts = new LogBursts(memberId, nodeLoop);
+        instruments = new Instruments(from.metrics(), clock);
+
+        writer = new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax());
+        scheduler = new FairScheduler(nodeLoop, fileWork, network::isCongested,
+                from.applyThreads());
+        logMemory = new LogMemory(LOGS_BYTES_MAX, groups::count);
+        snapshots = new SnapshotDirectory(store, from.disk(), from.clusterId(), fileWork);
+        snapshotSlots = new SnapshotSlots(nodeLoop, clock);
+
+        var book = new AddressBook(memberId, network,
+                AddressFile.ofHost(from.disk(), from.peersDirectory()), fileWork);
+        peers = new Peers(memberId, network, book, clock);
+        storedMembers = new StoredMembers(peers, from.disk(), from.peersDirectory());
+        formerGroups = new FormerGroups(memberId, from.disk(), from.peersDirectory(), fileWork);
+        heartbeats = new Heartbeats(peers, nodeLoop, suspendableClock, run.nonce(),
+                this::rowChanged);
+        unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,
+                groups::runs);
+
+        Groups<VotingGroup> voting = groups.view(RunningNode::voting);
+        Groups<GossipGroup> gossip = groups.view(RunningNode::gossip);
+        ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
+        recovery = new PeerRecovery(peers, voting, memberFile, ledger, clock);
+        introductions = new Introductions(peers, gossip, recovery,
+                new PeerRemovals(peers, gossip, formerGroups, ledger, heartbeats), nodeLoop, clock,
+                from.version(), this::fail);
+        balancer = new LeaderBalancer(peers, groups.view(RunningNode::nextLeader), nodeLoop, clock,
+                from.balancesLeaders());
+        questions = new Questions(network, nodeLoop, clock, run.nonce());
+        lifeCycle = new LifeCycle(this, new GroupData(memberId, writer, walLoop, snapshots,
+                storedMembers, ledger, closing::get), wal.isNew() && run.number() > 1);
+    }
+
+    /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
+    static OpenHost open(HostSettings from) throws IOException {
+        WalIdentity identity = from.identity();
+        Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
+                from.loops().background()).open(from.damagedLog(), from.peersDirectory());
+        HostNetwork transport = null;
+        SlotFile record = null;
+        List<EventLoop> loops = List.of();
+        boolean opened = false;
+        try {
+            SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
+                    identity, SNAPSHOTS_RETAINED);
+            record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
+                    MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
+            transport = HostNetwork.of(identity, from.transport(), from.loops().background(),
+                    from.random());
+            String id = Long.toHexString(from.memberId());
+            AtomicReference<OpenHost> made = new AtomicReference<>();
+            EventLoop nodeLoop = from.loops().loop("raft-node-" + id,
+                    cause -> made.get().fail(cause));
+            EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
+            loops = List.of(walLoop, nodeLoop);
+            OpenHost host = new OpenHost(from, transport, nodeLoop, walLoop, wal, snapshots,
+                    record);
+            loops = host.loops();
+            made.set(host);
+            host.lifeCycle.open(wal);
+            transport.network().start(new PeerMessageHandler(host));
+            host.introductions.start();
+            new SlowDisk(host.writer::forcingNanos, host::diskSlow).watch(nodeLoop);
+            new Watchdog(nodeLoop, host.writer.stalls(), host.applyPool.stalls(), host.peers,
+                    host.introductions, host.groups).watch();
+            opened = true;
+            return host;
+        } finally {
+            if (!opened) {
+                loops.forEach(EventLoop::close);
+                closeAndLog("log", wal);
+                if (record != null) {
+                    closeAndLog("member's record", record);
+                }
+                if (transport != null) {
+                    closeAndLog("network", transport::close);
+                }
+            }
+        }
+    }
+
+    public LifeCycle lifeCycle() {
+        return lifeCycle;
+    }
+
+    /** The refusal of a call to a closed host. */
+    static IllegalStateException closed(long memberId) {
+        return new IllegalStateException(
+                "the host of member " + Long.toHexString(memberId) + " is closed");
+    }
+
+    public int lowestVersion(long group) {
+        RunningNode<?> node = groups.get(group);
+        if (node == null) {
+            throw new IllegalArgumentException("group " + group + " is not started");
+        }
+        return introductions.versions().lowest(node.group());
+    }
+
+    public int version(long member) {
+        return introductions.versions().of(member);
+    }
+
+    public CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience) {
+        return questions.ask(member, question, patience);
+    }
+
+    public void answerWith(Answerer answerer) {
+        questions.answerWith(answerer);
+    }
+
+    public Network network() {
+        return transport.network();
+    }
+
+    public List<HostPort> boundAddresses() {
+        return network() instanceof TcpNetwork tcp ? tcp.boundAddresses() : List.of();
+    }
+
+    /** The groups that have started, including those that have stopped since. */
+    public Collection<RunningNode<?>> nodes() {
+        return groups.all();
+    }
+
+    public HostSettings settings() {
+        return settings;
+    }
+
+    public WalWriter writer() {
+        return writer;
+    }
+
+    public AddressBook book() {
+        return peers.book();
+    }
+
+    /** Records the first task of a group. Node loop. */
+    void groupBegins() {
+        if (groups.count() > 1) {
+            heartbeats.turnOn();
+        }
+        unknownGroups.groupStarted();
+    }
+
+    private void rowChanged(long peer, long group) {
+        RunningNode<?> node = groups.get(group);
+        if (node == null || node.loop().isStopped()) {
+            unknownGroups.rowChanged(peer, group);
+        } else {
+            node.sleep().rowChanged(peer);
+        }
+    }
+
+    private void diskSlow(long forceNanos) {
+        groups.all().forEach(node -> node.loop().executeAsleep(
+                () -> node.observers().tell(one -> one.diskSlow(Duration.ofNanos(forceNanos)))));
+    }
+
+    /** Stops all groups after an unexpected failure. The data stays. */
+    private void fail(Throwable cause) {
+        if (isClosingFiles) { // A late task finds its file closed.
+            return;
+        }
+        LOGGER.log(Level.ERROR, "a loop failed, the member stops", cause);
+        groups.all().forEach(group -> group.loop().fail(cause));
+    }
+
+    public CompletableFuture<Void> closeAsync() {
+        if (!closing.compareAndSet(false, true)) {
+            return closed;
+        }
+        nodeLoop.execute(balancer::close);
+        CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers())
+                .whenComplete((ignored, failure) -> stopAll());
+        return closed;
+    }
+
+    private void stopAll() {
+        questions.close();
+        snapshots.store().close();
+        List<CompletableFuture<?>> stopped = new ArrayList<>();
+        groups.all().forEach(group -> stopped.add(group.stop()));
+        CompletableFuture<?> unusedEnd = all(stopped)
+                .thenCompose(ignored -> fileWork.close())
+                .whenComplete((ignored, failure) -> walLoop.execute(() -> {
+                    isClosingFiles = true;
+                    bursts.flush();
+                    closeAndLog("log", writer::close);
+                    closeAndLog("member's record", record);
+                    settings.loops().background().execute(() -> {
+                        closeAndLog("network", transport::close);
+                        applyPool.whenDone(() -> {
+                            endLoops();
+                            closed.complete(null);
+                        });
+                    });
+                }));
+    }
+
+    /** Closes {@code held}; a failure is only logged, so that the caller goes on closing. */
+    private static void closeAndLog(String what, Closeable held) {
+        try {
+            held.close();
+        } catch (IOException | RuntimeException e) {
+            LOGGER.log(Level.WARNING, what + " not closed", e);
+        }
+    }
+
+    private void endLoops() {
+        loops().forEach(EventLoop::close);
+    }
+
+    private List<EventLoop> loops() {
+        return Stream
+                .concat(Stream.of(walLoop, nodeLoop), applyPool.threads().stream())
+                .toList();
+    }
+
+    private static CompletableFuture<Void> all(List<CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+    }
+
+    public void close() {
+        CompletableFuture<Void> end = closeAsync();
+        if (loops().stream().anyMatch(EventLoop::inLoop) || applyPool.inBackground()) {
+            return;
+        }
+        try {
+            end.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOGGER.log(Level.WARNING, "not closed in order", e);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.network.Network;
+import io.jangada.network.NetworkListener;
+import io.jangada.network.SnapshotOffer;
+import io.jangada.network.SnapshotSink;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.Roster;
+import io.jangada.raftnode.gossip.RemovalNotices;
+import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Passes all that the network delivers to the part of the host that handles it. The network's threads call it. */
+final class PeerMessageHandler implements NetworkListener {
+    private final OpenHost host;
+    private final RemovalNotices removals;
+
+    PeerMessageHandler(OpenHost host) {
+        this.host = host;
+        removals = new RemovalNotices(host.peers, host.nodeLoop,
+                host.groups.view(RunningNode::voting));
+    }
+
+    @Override
+    public boolean receive(long group, Message sent) {
+        RunningNode<?> node = host.groups.get(group);
+        if (node == null || !node.isOpen()) {
+            host.unknownGroups.heard(group, sent.from());
+            return false;
+        }
+        Message message = node.voting().fence().incoming(sent);
+        return message != null
+                && (!host.recovery.admits(node.voting(), message) || node.inbox().receive(message));
+    }
+
+    @Override
+    public void note(long from, Bytes note, Consumer<Bytes> reply) {
+        removals.heard(from);
+        PeerMessage.decode(note).ifPresent(
+                message -> handle(from, message, answer -> reply.accept(answer.encode())));
+    }
+
+    /** {@code reply} reaches the process that sent the message, even if two processes run as the member {@code from}. */
+    private void handle(long from, PeerMessage message, Consumer<PeerMessage> reply) {
+        switch (message) {
+            case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
+            case PeerMessage.HostHeartbeat heartbeat -> host.heartbeats.receive(from, heartbeat);
+            case PeerMessage.RecoveryAnswer answer -> host.introductions.receive(from, answer);
+            case PeerMessage.ReportPage page -> host.introductions.receive(from, page, reply);
+            case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
+            case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
+            case PeerMessage.ProposalsRefused refusal ->
+                group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
+            case PeerMessage.Removed removal -> group(removal.group())
+                    .ifPresent(node -> RemovalNotices.receive(node.voting(), from, removal));
+            case PeerMessage.LeaderOffer offer ->
+                host.nodeLoop.execute(() -> host.balancer.receive(from, offer, reply));
+            case PeerMessage.LeaderAnswer answer ->
+                host.nodeLoop.execute(() -> host.balancer.receive(from, answer));
+            case PeerMessage.Question question -> host.questions.receive(from, question, reply);
+            case PeerMessage.Answer answer -> host.questions.receive(from, answer);
+        }
+    }
+
+    /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */
+    private void introduced(long from, PeerMessage.Introduction now, Consumer<PeerMessage> reply) {
+        PeerMessage.Introduction before = host.peers.introduction(from);
+        host.introductions.receive(from, now, reply);
+        if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
+                || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {
+            host.nodeLoop.execute(() -> host.groups.all().forEach(node -> node.loop().wake()));
+        }
+    }
+
+    @Override
+    public void unreachable(long group, long peer) {
+        group(group).ifPresent(node -> node.inbox().unreachable(peer));
+    }
+
+    @Override
+    public void dropped(long group, Message message) {
+        group(group).ifPresent(node -> node.inbox().notSent(message));
+    }
+
+    @Override
+    public void connected(long peer) {
+        host.introductions.introduce(peer);
+    }
+
+    @Override
+    public void gone(long peer) {
+        host.nodeLoop.execute(() -> host.heartbeats.gone(peer));
+        host.groups.all().forEach(node -> node.inbox().gone(peer));
+    }
+
+    @Override
+    public void removedBy(long peer) {
+        removals.refusedBy(peer);
+    }
+
+    @Override
+    public Optional<Bytes> roster(long group) {
+        return group(group)
+                .map(node -> MemberAddresses
+                        .encodeRoster(new Roster(host.settings.clusterId(), node.peers().roster())))
+                .filter(roster -> roster.size() <= Network.NOTE_BYTES_MAX);
+    }
+
+    @Override
+    public Optional<SnapshotSink> openSnapshot(long group, long from, SnapshotOffer offer)
+            throws IOException {
+        Optional<RunningNode<?>> node = group(group);
+        return node.isEmpty() ? Optional.empty() : node.get().inbox().openSnapshot(from, offer);
+    }
+
+    private Optional<RunningNode<?>> group(long id) {
+        return Optional.<RunningNode<?>>ofNullable(host.groups.get(id)).filter(RunningNode::isOpen);
+    }
+}

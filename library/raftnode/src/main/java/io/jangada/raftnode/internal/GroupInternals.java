@@ -1,0 +1,135 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.internal;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.storage.Storage;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.group.Laziness;
+import io.jangada.raftnode.host.HostSettings;
+import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.trace.internal.Inside;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The one way by which Jangada's other modules reach what the API of a group does not show. Not for applications. Thread-safe; never blocks.
+ */
+public final class GroupInternals {
+    /** The method is not public, because it would then be API. Code of the same module may still look it up. */
+    private static final Method RUNNING = runningMethod();
+
+    private final RunningNode<?> node;
+
+    private GroupInternals(RunningNode<?> node) {
+        this.node = node;
+    }
+
+    private static Method runningMethod() {
+        try {
+            Method method = RaftNode.class.getDeclaredMethod("running");
+            method.setAccessible(true);
+            return method;
+        } catch (NoSuchMethodException missing) {
+            throw new IllegalStateException(missing);
+        }
+    }
+
+    /** The internals of {@code node}. This opens a host that is only prepared, as most methods of the node do. */
+    public static GroupInternals of(RaftNode<?> node) {
+        try {
+            return new GroupInternals((RunningNode<?>) RUNNING.invoke(node));
+        } catch (ReflectiveOperationException failed) {
+            throw failed.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(failed);
+        }
+    }
+
+    /** The sessions of clients in other processes. */
+    public RemoteSessions sessions() {
+        HostSettings host = node.host().settings();
+        return new RemoteSessions(host.identity(), node.group().config(), host.loops().clock(),
+                node.sessionClock());
+    }
+
+    /** Names the commands that a lazy member may apply late, if another member has proposed them: see {@link Laziness}. */
+    public void mayApplyLate(Predicate<Bytes> command) {
+        node.gossip().laziness().mayWait(command);
+    }
+
+    /** Says whether nobody reads this member's state. The member is not lazy at first. One thread at a time. */
+    public void lazy(boolean now) {
+        node.gossip().laziness().lazy(now);
+    }
+
+    /** Replaces the addresses of {@code members}, for a state machine that keeps them and is up to date. */
+    public void updateAddresses(List<Member> members) {
+        node.host().book().update(members);
+    }
+
+    /** The stable log. It belongs to the node loop. */
+    public Storage storage() {
+        return node.voting().storage();
+    }
+
+    /**
+     * The group's current internal state, even if it has stopped. The node loop completes the
+     * future. Unless the host is tracing, the result has no Readys, messages or elections.
+     */
+    public CompletableFuture<Inside> inside() {
+        return node.inside();
+    }
+
+    /** Whether the log or the state waits for room on the disk. */
+    public boolean lacksRoom() {
+        return node.group().status().lacksRoom();
+    }
+
+    /** Whether entries that wait for the state machine have used up the log's share of the disk. */
+    public boolean isBacklogFull() {
+        return node.group().status().isBacklogFull();
+    }
+
+    /** The duration of the log's current force so far; 0 if there is none. */
+    public long forcingNanos() {
+        return node.host().writer().forcingNanos();
+    }
+
+    /** Whether this member is lazy: see {@link #lazy}. */
+    public boolean isLazy() {
+        return node.gossip().laziness().isLazy();
+    }
+
+    /** Whether this member has lost data, and waits for its repair. */
+    public boolean hasLostData() {
+        return node.voting().votingRight().state() == VotingRight.State.LOST_DATA;
+    }
+
+    /** Whether this member began the group anew and alone, although the group has other members. */
+    public boolean isLeftBehind() {
+        return node.voting().votingRight().state() == VotingRight.State.LEFT_BEHIND;
+    }
+
+    /** Whether too many voters have lost data for an election. */
+    public boolean isUnelectable() {
+        return node.voting().rejoin().isStuck();
+    }
+
+    /**
+     * Whether this member, leading alone, has heard the leader of another group of its number since its start. It refuses that leader soon
+     * afterwards, so silence does not show that the other group has ended.
+     */
+    public boolean hasHeardRival() {
+        return node.group().status().hasHeardRival();
+    }
+
+    /** When this member last failed to read old entries; by the host's clock. */
+    public OptionalLong unreadableNanos() {
+        return node.group().status().unreadableNanos();
+    }
+}

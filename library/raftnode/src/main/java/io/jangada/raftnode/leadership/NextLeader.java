@@ -1,0 +1,192 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.leadership;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raft.RawNode;
+import io.jangada.raft.Status;
+import io.jangada.raft.tracker.Progress;
+import io.jangada.raft.tracker.ProgressState;
+import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.peers.PeerHealth;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks the member that leads a group next: at a close, a removal, a full or hung disk, blocked apply threads, a lag, and for priority or
+ * balance. A candidate is a voter that {@linkplain PeerHealth#canServe can serve}, and does not wait for a snapshot. The order is:
+ *
+ * <ol>
+ * <li>those that have caught up, because the leader refuses proposals until its successor has the whole log;
+ * <li>the highest priority;
+ * <li>the longest log (Raft thesis 3.10);
+ * <li>the {@link #precedence}.
+ * </ol>
+ *
+ * <p>No question wakes the group. Belongs to the node loop.
+ */
+public final class NextLeader implements GroupPart {
+    /**
+     * How long a former leader declines offers of the group, unless it gave the group away by an offer. It had a reason to stop leading: a
+     * bad link, a full disk, its coming removal, or a call of the application.
+     */
+    private static final long REST_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final Group group;
+    private final GroupLoop loop;
+    private final RawNode core;
+    private final PeerHealth health;
+    private final Transfers transfers;
+    private long commitAtLastTick;
+    /** The commit index a tick before that. */
+    private long caughtUpIndex;
+    private boolean hasLed;
+    private boolean isGivingAway;
+    private long restEndNanos;
+    private @Nullable Map<Long, Integer> disputedPriorities;
+
+    /** @param core is only read */
+    public NextLeader(Group group, GroupLoop loop, RawNode core, PeerHealth health,
+            Transfers transfers) {
+        this.group = group;
+        this.loop = loop;
+        this.core = core;
+        this.health = health;
+        this.transfers = transfers;
+        restEndNanos = loop.nanos();
+    }
+
+    /**
+     * The order among equals, and in elections. In group 1, it is the order of the IDs. In other groups it is random, but the same on all
+     * members, so that the groups of a few hosts have different leaders.
+     */
+    public static Comparator<Long> precedence(long group) {
+        return group == 1
+                ? Long::compareUnsigned
+                : Comparator.comparingLong(id -> new SplittableRandom(31 * group + id).nextLong());
+    }
+
+    /** The best candidate that is active; 0 if there is none. A transfer in progress keeps its target, if that is such a candidate. */
+    long choose() {
+        Status leader = core.status();
+        long target = leader.basic().transferTarget();
+        return isActiveCandidate(target, leader) ? target : best(leader, peer -> true);
+    }
+
+    /**
+     * The best candidate that keeps up, for a leader that lags; 0 unless such members are a majority. Without a majority, the others would
+     * fall ever further behind a quicker leader.
+     */
+    long chooseQuicker() {
+        Status leader = core.status();
+        LongPredicate isQuick = peer -> health.keepsUp(peer) && isActiveCandidate(peer, leader);
+        return group.status().isMajority(isQuick) ? best(leader, isQuick) : 0;
+    }
+
+    private long best(Status leader, LongPredicate among) {
+        return group.status().confState().voters().stream()
+                .filter(peer -> isActiveCandidate(peer, leader) && among.test(peer))
+                .max(Comparator.comparing((Long peer) -> match(peer, leader) >= caughtUpIndex)
+                        .thenComparingInt(this::priority)
+                        .thenComparingLong(peer -> match(peer, leader))
+                        .thenComparing(precedence(group.id()).reversed()))
+                .orElse(0L);
+    }
+
+    /** Why the balancer should give the group to {@code voter}; empty if it must not. */
+    Optional<PlannedTransfer.Reason> reasonToGiveTo(long voter, boolean balances) {
+        if (priority(voter) > priority(group.memberId())) {
+            return Optional.of(PlannedTransfer.Reason.PRIORITY);
+        }
+        return balances && voter != group.memberId()
+                && priority(voter) == priority(group.memberId())
+                        ? Optional.of(PlannedTransfer.Reason.BALANCE)
+                        : Optional.empty();
+    }
+
+    /** Whether no transfer is in progress, and {@code peer} is an active candidate that has stored the log up to {@code index}. */
+    boolean canGiveTo(long peer, long index) {
+        Status leader = core.status();
+        return leader.basic().transferTarget() == 0 && isActiveCandidate(peer, leader)
+                && match(peer, leader) >= index;
+    }
+
+    /** Whether this member could take over from {@code leader}, and serve at once. */
+    boolean canSucceed(long leader) {
+        GroupStatus own = group.status();
+        return own.leader() == leader && !own.isStopped() && loop.nanos() - restEndNanos >= 0
+                && own.votes() && !own.isOwnDiskFull()
+                && !own.lags() && canLead(group.memberId()) && own.isMajority(health::counts);
+    }
+
+    /** Whether any other voter can serve, even if it is not active at this moment. */
+    boolean hasCandidate() {
+        return group.status().confState().voters().stream()
+                .anyMatch(voter -> voter != group.memberId() && canLead(voter));
+    }
+
+    boolean canLead(long member) {
+        return group.status().confState().voters().contains(member) && health.canServe(member);
+    }
+
+    private boolean isActiveCandidate(long peer, Status leader) {
+        Progress progress = leader.progress().get(peer);
+        return peer != group.memberId() && progress != null
+                && progress.state() != ProgressState.SNAPSHOT && canLead(peer)
+                && health.isActive(peer, leader);
+    }
+
+    private static long match(long peer, Status leader) {
+        return requireNonNull(leader.progress().get(peer)).match();
+    }
+
+    int priority(long member) {
+        return group.status().priorities().getOrDefault(member, 0);
+    }
+
+    /** Transfers the leadership to a peer that has accepted an offer. */
+    CompletableFuture<TransferResult> giveTo(long peer) {
+        isGivingAway = true;
+        return transfers.request(peer).whenCompleteAsync((result, failure) -> isGivingAway = false,
+                loop::executeAlways);
+    }
+
+    /** Records that the leader has other priorities. Returns true only once for this member's current priorities. */
+    boolean isFirstDisagreement() {
+        boolean isFirst = !group.status().priorities().equals(disputedPriorities);
+        disputedPriorities = group.status().priorities();
+        return isFirst;
+    }
+
+    Group group() {
+        return group;
+    }
+
+    long commit() {
+        return core.basicStatus().hardState().commit();
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        caughtUpIndex = commitAtLastTick;
+        commitAtLastTick = commit();
+    }
+
+    @Override
+    public void leaderChanged(long leader) {
+        if (hasLed && !isGivingAway) {
+            restEndNanos = loop.nanos() + REST_NANOS;
+        }
+        hasLed = group.leads();
+    }
+}

@@ -1,0 +1,35 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.log;
+
+import io.jangada.raft.model.Invariant;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * The end of a stopped member's {@link LogTail}. Immutable.
+ *
+ * @param state the last entry, and the members after it
+ * @param uncommittedCount the commands and changes that the member did not know to be committed
+ */
+public record TailEnd(AppliedState state, long uncommittedCount) {
+    private static final long PAGE_BYTES = 4 << 20;
+
+    /** Reads the tail page by page, since it may be larger than the heap, and gives each page to {@code reader}. Blocks. */
+    public static TailEnd read(GroupRecovery.Recovered recovered, StoredGroup stored,
+            Consumer<LogTail> reader) throws IOException {
+        long commit = recovered.storage().initialState().hardState().commit();
+        AppliedState state = recovered.applied();
+        long uncommittedCount = 0;
+        while (state.index() < recovered.storage().lastIndex()) {
+            LogTail page = new LogTail(state, stored.read(state.index() + 1, PAGE_BYTES));
+            Invariant.check(!page.entries().isEmpty(), "the log lacks an entry of its tail",
+                    state.index() + 1, recovered.storage().lastIndex());
+            reader.accept(page);
+            state = new AppliedState(page.last(), page.members());
+            uncommittedCount += page.summary(commit).uncommittedCount();
+        }
+        return new TailEnd(state, uncommittedCount);
+    }
+}

@@ -1,0 +1,162 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.peers;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFile;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+
+/**
+ * A file that keeps the addresses of a group's members over a restart, because the log no longer
+ * has the changes that brought them. It has {@link MemberAddresses} and a CRC-32C. The addresses
+ * are only hints: if the file is lost or damaged, the member uses those of its configuration.
+ * A group gets its file with the first
+ * change of its members. The file of the {@link AddressBook} has the same format.
+ *
+ * <p>An attachment tells whether this member is an only voter. Earlier releases wrote it into the group's file.
+ * Thread-safe: one lock, held while it writes. Callers may block.
+ */
+public final class AddressFile {
+    private static final Logger LOGGER = Loggers.named("membership.AddressFile");
+    private static final long BYTES_MAX = 1 << 20;
+    private static final String SUFFIX = ".peers";
+    /** The attachment beside the addresses of a group in which this member alone votes. */
+    static final Bytes ONLY_VOTER = Bytes.utf8("only voter");
+
+    private final Disk disk;
+    private final Path directory;
+    private final Path path;
+
+    /** The file of {@code group} in {@code directory}; it need not exist. */
+    public AddressFile(Disk disk, Path directory, long group) {
+        this(disk, directory, directory.resolve(Long.toHexString(group) + SUFFIX));
+    }
+
+    private AddressFile(Disk disk, Path directory, Path path) {
+        this.disk = disk;
+        this.directory = directory;
+        this.path = path;
+    }
+
+    /** The file of the {@link AddressBook}. */
+    public static AddressFile ofHost(Disk disk, Path directory) {
+        return new AddressFile(disk, directory, directory.resolve("host" + SUFFIX));
+    }
+
+    /** The file of the {@link FormerGroups}. It has their content in place of addresses. */
+    static AddressFile ofFormerGroups(Disk disk, Path directory) {
+        return new AddressFile(disk, directory, directory.resolve("former-groups"));
+    }
+
+    /** The directory of these files, for a host that keeps its snapshots in {@code snapshotDirectory}. */
+    public static Path directoryBeside(Path snapshotDirectory) {
+        return snapshotDirectory.resolveSibling("peers");
+    }
+
+    /**
+     * Whether this member was the only voter of a group whose file is in {@code directory}, when
+     * that file was written last.
+     */
+    public static boolean anyOfOnlyVoter(Disk disk, Path directory) throws IOException {
+        return disk.list(directory).stream().filter(name -> name.endsWith(SUFFIX))
+                .anyMatch(name -> new AddressFile(disk, directory, directory.resolve(name))
+                        .isOfOnlyVoter());
+    }
+
+    /** Reads the addresses that were written last; empty if the file is missing or unreadable. */
+    public List<Member> read() {
+        return MemberAddresses.decode(content());
+    }
+
+    /** Whether this member was the group's only voter when the file was written last. */
+    boolean isOfOnlyVoter() {
+        return MemberAddresses.attachment(content()).equals(ONLY_VOTER);
+    }
+
+    synchronized Bytes content() {
+        try {
+            if (!disk.exists(path)) {
+                return Bytes.EMPTY;
+            }
+            try (DiskFile file = disk.open(path)) {
+                return read(file);
+            }
+        } catch (IOException e) {
+            LOGGER.log(Level.WARNING, "addresses not read: " + path, e);
+            return Bytes.EMPTY;
+        }
+    }
+
+    private Bytes read(DiskFile file) throws IOException {
+        long bytes = file.bytes();
+        if (bytes < Integer.BYTES || bytes > BYTES_MAX) {
+            return damaged();
+        }
+        ByteBuffer all = ByteBuffer.allocate((int) bytes);
+        file.read(all, 0);
+        all.flip();
+        ByteBuffer content = all.slice(0, all.limit() - Integer.BYTES);
+        return all.getInt(content.limit()) == checksum(content)
+                ? Bytes.copyOf(content)
+                : damaged();
+    }
+
+    private Bytes damaged() {
+        LOGGER.log(Level.WARNING, "addresses damaged, not used: {0}", path);
+        return Bytes.EMPTY;
+    }
+
+    /**
+     * Replaces the file durably. The supplier runs under the lock, so the newest addresses are
+     * written last. Returns false after a failure, which it logs.
+     */
+    public synchronized boolean write(Supplier<Bytes> addresses) {
+        Bytes content = addresses.get();
+        ByteBuffer all = ByteBuffer.allocate(content.size() + Integer.BYTES);
+        content.copyTo(all);
+        all.putInt(checksum(content.asByteBuffer())).flip();
+        Path temporary = temporary();
+        try {
+            disk.createDirectories(directory);
+            disk.delete(temporary);
+            try (DiskFile file = disk.create(temporary)) {
+                file.write(all, 0);
+                file.force();
+            }
+            disk.rename(temporary, path);
+            disk.syncDirectory(directory);
+            return true;
+        } catch (IOException e) {
+            LOGGER.log(Level.WARNING, "addresses not written: " + path, e);
+            return false;
+        }
+    }
+
+    /** Deletes the file durably, and what an interrupted write has left. */
+    synchronized void delete() throws IOException {
+        disk.createDirectories(directory);
+        disk.delete(temporary());
+        disk.delete(path);
+        disk.syncDirectory(directory);
+    }
+
+    private Path temporary() {
+        return path.resolveSibling(path.getFileName() + ".tmp");
+    }
+
+    private static int checksum(ByteBuffer content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content.duplicate());
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,231 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.PagesWanted;
+import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.wal.disk.Disk;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Remembers the runs and the promises of the peers, and answers their reports; {@link LossCheck} is the side that asks. It accepts a
+ * peer's new run only if that run follows the recorded one, or none is recorded. Belongs to the node loop, unless a method says otherwise.
+ */
+public final class PromiseLedger {
+    /** How long a run counts as alive after its last report. */
+    private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null);
+
+    private final Peers table;
+    private final Clock clock;
+    private final Executor fileWork;
+    private final MemberFile file;
+    private final PeerLogsFile logsFile;
+    private final Groups<VotingGroup> groups;
+    private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
+    /** By peer, until when its accepted run counts as alive. */
+    private final Map<Long, Long> aliveUntilNanos = new HashMap<>();
+    private boolean usesLogsFile;
+
+    public PromiseLedger(Peers table, MemberFile file, Groups<VotingGroup> groups, Disk disk,
+            Executor fileWork, Clock clock) {
+        this.table = table;
+        this.fileWork = fileWork;
+        this.clock = clock;
+        this.file = file;
+        this.groups = groups;
+        logsFile = new PeerLogsFile(disk, file.path().resolveSibling(PeerLogsFile.NAME));
+        Map<Long, Map<Long, EntryId>> more = logsFile.read(file.saved());
+        usesLogsFile = !more.isEmpty();
+        file.saved().logs.forEach((peer, logs) -> {
+            Map<Long, EntryId> all = new HashMap<>(more.getOrDefault(peer, Map.of()));
+            all.putAll(logs.durable());
+            peers.put(peer, new PeerReports(peer, groups::stream,
+                    new MemberRecord.Logs(logs.run(), all)));
+        });
+    }
+
+    /** The last report of {@code peer} about {@code group}. Without one, the peer counts as asking. Any thread. */
+    public GroupReport lastReport(long peer, long group) {
+        PeerReports known = peers.get(peer);
+        return known == null ? UNKNOWN : known.about(group);
+    }
+
+    PeerReports of(long peer) {
+        return peers.computeIfAbsent(peer,
+                ignored -> new PeerReports(peer, groups::stream,
+                        new MemberRecord.Logs(Run.NONE, Map.of())));
+    }
+
+    /** The peers that report about {@code group}. */
+    List<Long> reporters(long group) {
+        return peers.keySet().stream().filter(peer -> of(peer).reports(group)).toList();
+    }
+
+    /**
+     * Keeps {@code report}. If it names a new run, collects the promises of the previous run. The network's thread must call this before
+     * it delivers the connection's next message, which belongs to the new run.
+     *
+     * @return the groups whose reports have changed
+     */
+    public Set<Long> remember(long peer, Report report) {
+        return of(peer).remember(report);
+    }
+
+    /** Like {@link #remember(long, Report)}, for a page. */
+    public Set<Long> remember(long peer, ReportPage page) {
+        return of(peer).remember(page);
+    }
+
+    /** Keeps the promises that peers have made to a group that has stopped. Any thread. */
+    public void keepPromises(VotingGroup group) {
+        peers.values().forEach(peer -> peer.holdPromise(group));
+    }
+
+    /** Drops all promises in a destroyed group, and this member's loss. Any thread. */
+    public void forget(long group) {
+        peers.values().forEach(peer -> peer.forget(group));
+        file.forget(group);
+    }
+
+    /** Handles the report of an introduction. Answers if the peer asks about a group, or must learn that it is a voter. */
+    public void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
+        if (report.isPaged() && of(peer).lacksPages()) {
+            reply.accept(new PagesWanted());
+        }
+        accept(peer, report, answer -> {
+            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty()) {
+                reply.accept(answer);
+            }
+        });
+    }
+
+    /** Handles and answers {@code page}. */
+    public void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
+        accept(peer, page.report(), answer -> reply.accept(
+                new PageAnswer(page.report().run(), page.number(), of(peer).lacksPages(), answer)));
+    }
+
+    /* Records the run of the report and repairs its losses, if the run is acceptable. */
+    private void accept(long peer, Report report, Consumer<RecoveryAnswer> reply) {
+        Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
+        boolean isRecorded = known.equals(report.run());
+        if (!isRecorded && !known.equals(report.follows()) && !known.equals(Run.NONE)) {
+            answer(peer, report, reply);
+            return;
+        }
+        aliveUntilNanos.put(peer, clock.nanos() + ALIVE_NANOS);
+        withLoss(report).forEach(group -> group.maybeRepair(peer, report.about(group.id())));
+        if (isRecorded) {
+            answer(peer, report, reply);
+        } else if (!file.isFull()) {
+            // The answer may let the peer vote, so its run must be durable here first.
+            Set<Long> left = table.left();
+            file.update(record -> record.accept(peer, known, report.run(), left),
+                    () -> answer(peer, report, reply));
+        }
+    }
+
+    /* A member cannot repair a peer that has another generation of the group. */
+    private List<VotingGroup> withLoss(Report report) {
+        return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
+                .filter(group -> group.isOwn(report.about(group.id()).durable()))
+                .toList();
+    }
+
+    private void answer(long peer, Report report, Consumer<RecoveryAnswer> reply) {
+        Map<Long, EntryId> promises = new HashMap<>();
+        Set<Long> strangerIn = new HashSet<>();
+        Map<Long, Electorate> electorates = new HashMap<>();
+        int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX;
+        for (long id : new TreeSet<>(report.asks().named())) {
+            VotingGroup group = groups.get(id);
+            if (group != null && !group.status().electorate().voters().isEmpty()) {
+                Electorate voters = group.status().electorate();
+                if (voters.index() > report.durable().getOrDefault(id, EntryId.ZERO).index()) {
+                    roomBytes -= Integer.BYTES + Long.BYTES * (2 + voters.voters().size());
+                    if (roomBytes < 0) {
+                        continue; // Without a promise, the peer asks again.
+                    }
+                    electorates.put(id, voters);
+                }
+                if (!group.members().contains(peer)) {
+                    strangerIn.add(id);
+                }
+            }
+            EntryId promise = of(peer).promise(id);
+            promises.put(id, group != null && group.isOutdated(promise) ? EntryId.ZERO : promise);
+        }
+        Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
+        long nowNanos = clock.nanos();
+        boolean isAlive = !known.equals(report.run())
+                && aliveUntilNanos.getOrDefault(peer, nowNanos) - nowNanos > 0;
+        reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
+                electorates));
+    }
+
+    private Set<Long> voterIn(long peer, Report report) {
+        Set<Long> voterIn = new HashSet<>();
+        for (VotingGroup group : withLoss(report)) {
+            Report.Loss loss = report.losses().get(group.id());
+            if (loss != null && !loss.wasVoter() && group.rejoin().leadsVoter(peer)) {
+                voterIn.add(group.id());
+            }
+        }
+        return voterIn;
+    }
+
+    /**
+     * Saves the terms and commit indexes of {@code members}, if they have changed. With them, this member can detect an older copy of a
+     * peer's directory even after its own restart.
+     */
+    public void save(Set<Long> members) {
+        if (file.isFull()) {
+            return;
+        }
+        Map<Long, MemberRecord.Logs> logs = new TreeMap<>();
+        members.forEach(peer -> of(peer).takeUnsaved().ifPresent(now -> logs.put(peer, now)));
+        Set<Long> left = table.left();
+        if (!logs.isEmpty() || logsFile.hasFailed()
+                || !Collections.disjoint(left, file.saved().logs.keySet())) {
+            file.update(record -> {
+                record.logs.keySet().removeAll(left);
+                record.logs.putAll(logs);
+            }, this::saveRemainingLogs);
+        }
+    }
+
+    private void saveRemainingLogs() {
+        MemberRecord record = file.saved();
+        record.logs.forEach((peer, logs) -> usesLogsFile |= of(peer)
+                .settledCount() > MemberRecord.LOGS_MAX / record.logs.size());
+        if (usesLogsFile) {
+            fileWork
+                    .execute(() -> logsFile.write(record.run(), () -> record.logs.keySet().stream()
+                            .collect(Collectors.toMap(peer -> peer, peer -> of(peer).settled()))));
+        }
+    }
+}

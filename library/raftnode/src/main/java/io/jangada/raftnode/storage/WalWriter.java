@@ -1,0 +1,455 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.storage;
+
+import io.jangada.raft.StorageAppend;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.loops.StallDetector;
+import io.jangada.raftnode.trace.Instruments;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalException;
+import io.jangada.wal.WalFullException;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the log of a host. It takes everything that waits, from all groups, writes it, forces the
+ * log once (group commit), and notifies each group. Any thread may submit; all else belongs to the
+ * WAL loop.
+ *
+ * <p>If there is no room for another segment, it tells the groups that the disk is full, and they
+ * refuse proposals. Half a segment is then left for votes, marks, changes of membership and earlier
+ * proposals. When that is used up too, writing stops, but the member continues: it acknowledges
+ * nothing, and the log writer tries again every second. After any other failure, the log writes
+ * nothing more.
+ */
+public final class WalWriter {
+    private static final Logger LOGGER = Loggers.named("host.WalWriter");
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final int CHUNK = 256;
+
+    private sealed interface Job {}
+
+    private sealed interface ClientJob extends Job {
+        WalClient client();
+    }
+
+    private record AppendJob(WalClient client, StorageAppend append,
+            long bytes) implements ClientJob {}
+
+    private record MarkJob(WalClient client, SnapshotMark mark) implements ClientJob {}
+
+    private record CommitJob(WalClient client, HardState hardState) implements ClientJob {}
+
+    private record BeginJob(long group, SnapshotMark mark, HardState hardState) implements Job {}
+
+    private final Wal wal;
+    private final EventLoop loop;
+    private final Instruments instruments;
+    private final long closedBytesMax;
+    private final LogHolders logHolders;
+    private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final StallDetector stalls = new StallDetector(1);
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final ArrayDeque<Job> waiting = new ArrayDeque<>();
+    private final List<Job> buffered = new ArrayList<>();
+    private boolean forceNeeded;
+    /** The number of written bytes that the metrics have already received. */
+    private long toldBytes;
+    /** The size of the closed segments after the last purge. */
+    private long closedBytes;
+    /** Whether the log can write nothing. */
+    private boolean full;
+    /** Whether there is no room for another segment. Written by the WAL loop, read by any thread. */
+    private volatile boolean low;
+    /** All groups that use this log, with the last hard state of each. */
+    private final Map<WalClient, HardState> clients = new LinkedHashMap<>();
+    private final Map<Long, WalClient> clientsByGroup = new HashMap<>();
+    /** Written by the WAL loop, read by any thread. */
+    private volatile @Nullable Exception failure;
+    private long forceCount;
+    /** Written by the WAL loop, read by any thread. */
+    private volatile boolean forcing;
+    private volatile long forceBegunNanos;
+    private volatile long forces;
+    private volatile boolean isOverLimit;
+    private volatile boolean hasGroups;
+
+    /** @param closedBytesMax the size of the closed segments above which groups must give up old entries */
+    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
+        this.closedBytesMax = closedBytesMax;
+        this.wal = wal;
+        logHolders = new LogHolders(wal, closedBytesMax);
+        this.loop = loop;
+        this.instruments = instruments;
+        hasGroups = wal.groups().stream().anyMatch(group -> !group.hardState().isEmpty());
+    }
+
+    /** The duration of the current force so far; 0 if there is none. Any thread. */
+    public long forcingNanos() {
+        return forcing ? Math.max(0, instruments.begin() - forceBegunNanos) : 0;
+    }
+
+    /** What the log durably has of {@code group}. Any thread. */
+    public StoredGroup stored(long group) {
+        return wal.group(group);
+    }
+
+    /** What the log durably has of each group, in ascending order. Any thread. */
+    public List<StoredGroup> stored() {
+        return wal.groups();
+    }
+
+    /** The limit of the closed segments. Any thread. */
+    public long closedBytesMax() {
+        return closedBytesMax;
+    }
+
+    /** Whether the closed segments are larger than their limit. Any thread. */
+    public boolean isOverLimit() {
+        return isOverLimit;
+    }
+
+    /** The payload of the entries that wait for the disk, in all groups. Any thread. */
+    public long waitingBytes() {
+        return waitingBytes.get();
+    }
+
+    /** Counts the rounds of writing. */
+    public StallDetector stalls() {
+        return stalls;
+    }
+
+    /** The number of forces. */
+    public long forces() {
+        return forces;
+    }
+
+    /**
+     * Registers {@code client}. From now on, it learns about the disk and the log, even if it
+     * writes nothing.
+     */
+    public void serve(WalClient client) {
+        loop.execute(() -> {
+            clients.putIfAbsent(client, HardState.EMPTY);
+            clientsByGroup.put(client.group(), client);
+            if (failure != null) {
+                client.failed(failure);
+            } else if (low) {
+                client.diskFull(true);
+            }
+        });
+    }
+
+    /** Queues {@code append}. Appends of one thread are written in order. */
+    public void submit(WalClient client, StorageAppend append) {
+        long bytes = 0;
+        for (int i = 0; i < append.entries().size(); i++) {
+            bytes += append.entries().get(i).data().size();
+        }
+        waitingBytes.addAndGet(bytes);
+        submit(new AppendJob(client, append, bytes));
+    }
+
+    /**
+     * Queues a hard state in which only the commit index has changed. It is written with the next
+     * append: a member that loses it learns the commit index again from a majority.
+     */
+    public void submitCommit(WalClient client, HardState hardState) {
+        if (!hardState.isEmpty()) {
+            inbox.offer(new CommitJob(client, hardState));
+        }
+    }
+
+    /** Makes the queued commit indexes durable without waiting for the next append. Later tasks of the WAL loop run after that. */
+    public void forceCommits() {
+        loop.execute(() -> {
+            forceNeeded = true;
+            drain();
+        });
+    }
+
+    /**
+     * Whether {@code append} must be durable before it is done, because it has an entry, a
+     * snapshot, a new term or a vote. Otherwise it only has responses, which wait for the earlier
+     * appends.
+     *
+     * @param before the last hard state before this append
+     */
+    public static boolean needsForce(StorageAppend append, HardState before) {
+        HardState next = append.hardState();
+        boolean isNewTerm = !next.isEmpty()
+                && (before.term() != next.term() || before.vote() != next.vote());
+        return isNewTerm || !append.entries().isEmpty() || !append.snapshot().isEmpty();
+    }
+
+    /** Queues a snapshot mark. The log may then delete the entries up to the mark. */
+    public void mark(WalClient client, SnapshotMark mark) {
+        submit(new MarkJob(client, mark));
+    }
+
+    /** Whether the log had a group when it was opened, or {@link #writeNow} has written one since. Any thread. */
+    public boolean hasGroups() {
+        return hasGroups;
+    }
+
+    /**
+     * Queues the first mark and hard state of a new group. All later writes of the group follow them. Any thread.
+     *
+     * @return false if the log has failed or lacks room; nothing is queued then
+     */
+    public boolean maybeBegin(long group, SnapshotMark mark, HardState hardState) {
+        if (low || failure != null) {
+            return false;
+        }
+        submit(new BeginJob(group, mark, hardState));
+        return true;
+    }
+
+    /**
+     * Writes a mark, a hard state and entries at once, while a group starts. WAL loop.
+     *
+     * @param resets whether this replaces everything that the log has of the group
+     * @throws WalException if the log or the disk fails
+     */
+    public void writeNow(long group, boolean resets, SnapshotMark mark, StorageAppend append)
+            throws WalException {
+        if (resets) {
+            wal.reset(group);
+        }
+        wal.mark(group, mark);
+        wal.append(group, append.hardState(), append.entries());
+        wal.force();
+        hasGroups = true;
+    }
+
+    /**
+     * Makes all records of a stopped group durable, forgets its client, and deletes the segments that no group needs. WAL loop.
+     *
+     * @throws IOException if the log or the disk fails, or if earlier appends wait for room on
+     *     the disk
+     */
+    public void release(long group) throws IOException {
+        forceNeeded = true;
+        drain();
+        if (full) {
+            throw new DiskFullException("the log waits for room");
+        }
+        clients.remove(clientsByGroup.remove(group));
+        purge();
+    }
+
+    /** Closes the log, without forcing it. WAL loop. */
+    public void close() throws IOException {
+        failure = new IOException("the log is closed");
+        wal.close();
+    }
+
+    private void submit(Job job) {
+        inbox.offer(job);
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            stalls.queued();
+            loop.execute(this::drainSubmitted);
+        }
+    }
+
+    private void drainSubmitted() {
+        drain();
+        stalls.finished();
+    }
+
+    private void drain() {
+        scheduled.set(false);
+        inbox.drain(waiting::add, inbox.size()); // Without a limit, JCTools takes only 4,096.
+        if (!full) {
+            write();
+        }
+    }
+
+    private void write() {
+        if (failure != null) {
+            fail(failure);
+            return;
+        }
+        try {
+            while (!waiting.isEmpty()) {
+                buffer(waiting.getFirst());
+                buffered.add(waiting.removeFirst());
+            }
+            if (forceNeeded) {
+                force();
+                forceCount++;
+                forces = forceCount;
+                forceNeeded = false;
+            }
+            full = false;
+            tell();
+            checkRoom();
+        } catch (WalFullException noRoom) {
+            if (!full) {
+                LOGGER.log(Level.WARNING, "disk full, nothing is written until there is room: "
+                        + noRoom.getMessage());
+            }
+            full = true;
+            setLow(true);
+            loop.schedule(this::write, RETRY_NANOS);
+        } catch (IOException failed) {
+            failure = failed;
+            fail(failed);
+        }
+    }
+
+    private void force() throws WalException {
+        long begunNanos = instruments.begin();
+        forceBegunNanos = begunNanos;
+        forcing = true;
+        try {
+            wal.force();
+        } finally {
+            forcing = false;
+        }
+        long written = wal.writtenBytes();
+        instruments.walForced(begunNanos, written - toldBytes);
+        toldBytes = written;
+    }
+
+    private void buffer(Job job) throws WalException {
+        register(job);
+        switch (job) {
+            case BeginJob(long group, SnapshotMark mark, HardState hardState) -> {
+                wal.mark(group, mark);
+                wal.append(group, hardState, List.of());
+                forceNeeded = true;
+            }
+            case AppendJob(WalClient client, StorageAppend append, long ignored) -> {
+                if (!append.snapshot().isEmpty()) {
+                    wal.mark(client.group(), new SnapshotMark(append.snapshot().id(),
+                            append.snapshot().confState()));
+                }
+                wal.append(client.group(), append.hardState(), append.entries());
+                client.buffered(append);
+                loop.dealtWith(append.entries().size());
+                forceNeeded |= needsForce(append, remember(client, append.hardState()));
+            }
+            case MarkJob(WalClient client, SnapshotMark mark) -> {
+                wal.mark(client.group(), mark);
+                forceNeeded = true;
+            }
+            case CommitJob(WalClient client, HardState hardState) -> {
+                wal.append(client.group(), hardState, List.of());
+                HardState ignored = remember(client, hardState);
+            }
+        }
+    }
+
+    private void register(Job job) {
+        if (job instanceof ClientJob owned) {
+            clients.putIfAbsent(owned.client(), HardState.EMPTY);
+        }
+    }
+
+    /** Stores the last hard state of {@code client}; returns the one before. */
+    private HardState remember(WalClient client, HardState next) {
+        HardState before = clients.getOrDefault(client, HardState.EMPTY);
+        if (!next.isEmpty()) {
+            clients.put(client, next);
+        }
+        return before;
+    }
+
+    private void tell() throws WalException {
+        // A reused map would keep a table for all groups, and each call would clear all of it.
+        Map<WalClient, List<StorageAppend>> written = new LinkedHashMap<>();
+        boolean hasMark = false;
+        for (Job job : buffered) {
+            switch (job) {
+                case AppendJob(WalClient client, StorageAppend append, long bytes) -> {
+                    waitingBytes.addAndGet(-bytes);
+                    written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
+                }
+                case MarkJob ignored -> hasMark = true;
+                case BeginJob ignored -> {
+                }
+                case CommitJob ignored -> {
+                }
+            }
+        }
+        buffered.clear();
+        if (hasMark || wal.closedBytes() != closedBytes) {
+            purge();
+        }
+        written.forEach(WalClient::written);
+    }
+
+    /** Deletes the segments that no group needs. If too many remain, tells the groups that hold the oldest one. */
+    private void purge() throws WalException {
+        boolean hasGrown = wal.closedBytes() != closedBytes;
+        wal.purge();
+        logHolders.purged(hasGrown);
+        boolean isNews = hasGrown || wal.closedBytes() != closedBytes;
+        closedBytes = wal.closedBytes();
+        isOverLimit = closedBytes > closedBytesMax;
+        if (isOverLimit && isNews) {
+            Map<Long, Long> holders = logHolders.choose();
+            for (WalClient client : clients.keySet()) {
+                Long index = holders.get(client.group());
+                if (index != null) {
+                    client.holdsLog(index);
+                }
+            }
+        }
+    }
+
+    private void checkRoom() {
+        if (!low && wal.isLow()) {
+            setLow(true);
+            LOGGER.log(Level.WARNING,
+                    "disk nearly full, this member refuses proposals until there is room");
+            loop.schedule(this::checkRoomAgain, RETRY_NANOS);
+        } else if (low && !wal.isLow()) {
+            setLow(false);
+        }
+    }
+
+    private void checkRoomAgain() {
+        if (failure != null || full) {
+            return; // {@link #write} tries again in this case.
+        }
+        if (wal.isLow()) {
+            loop.schedule(this::checkRoomAgain, RETRY_NANOS);
+        } else {
+            setLow(false);
+        }
+    }
+
+    private void setLow(boolean now) {
+        if (low != now) {
+            low = now;
+            clients.keySet().forEach(client -> client.diskFull(now));
+        }
+    }
+
+    private void fail(Exception cause) {
+        waiting.forEach(this::register);
+        waiting.clear();
+        buffered.clear();
+        clients.keySet().forEach(client -> client.failed(cause));
+    }
+}
