@@ -14,6 +14,9 @@ public enum DamagedLog {
      * state machine lacks, and makes it a voter again. If this member is the
      * only voter of one of its groups, nobody can repair it: the host then does as with
      * {@link #REFUSE}.
+     *
+     * <p>A running host may find damage in the entries of a stopped group. Once that keeps the log above its limit, the host sets aside
+     * this group's entries alone, even those of an only voter.
      */
     REJOIN
 }

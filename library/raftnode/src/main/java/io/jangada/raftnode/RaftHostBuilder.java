@@ -138,8 +138,8 @@ public final class RaftHostBuilder {
     /**
      * The size of the log's closed segments up to which the groups keep entries for members that lag, and for their own state machines. The
      * segment in use and up to two spare ones come on top. Above it, the members that lag most get a snapshot, and a member whose own state
-     * machine lags counts as one with a full disk. With several groups, the log may grow by three more segments
-     * while it copies the entries of quiet groups. Default: 1 GiB.
+     * machine lags counts as one with a full disk. The closed segments may exceed this size by four segments,
+     * and by four times the entries that no snapshot frees: those of a group that is stopped, lacks a majority, or lags. Default: 1 GiB.
      *
      * @throws IllegalArgumentException if it is negative
      */

@@ -171,6 +171,9 @@ final class LaggingGroupsTest {
         public void holdsLog(long index) {}
 
         @Override
+        public void unreadable() {}
+
+        @Override
         public void failed(Exception failure) {}
     }
 

@@ -30,7 +30,7 @@ class WalBacklogTest {
                 .wal();
         WalWriter writer = new WalWriter(wal, loops.loop("wal", thrown -> {
             throw new AssertionError(thrown);
-        }), new Instruments(RaftMetrics.NONE, loops.clock()), Long.MAX_VALUE);
+        }), new Instruments(RaftMetrics.NONE, loops.clock()), Long.MAX_VALUE, group -> {});
         HardState state = new HardState(1, 0, 0);
         for (int i = 1; i < JOBS; i++) {
             writer.submitCommit(new Group(1), state);
@@ -55,6 +55,9 @@ class WalBacklogTest {
 
         @Override
         public void holdsLog(long index) {}
+
+        @Override
+        public void unreadable() {}
 
         @Override
         public void failed(Exception failure) {

@@ -3,9 +3,7 @@ package io.jangada.wal;
 
 import io.jangada.raft.model.Entry;
 import java.io.IOException;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Copies the live records of some groups into a new segment, so that these groups need no older one. The log deletes segments only in their
@@ -20,47 +18,57 @@ import java.util.Set;
 record Rewrite(List<StoredGroup> groups) {
     static final Rewrite NONE = new Rewrite(List.of());
 
-    /** A copy must free this multiple of its size. So the log spends at most a fifth of its writes on copies. */
-    private static final int GAIN_MIN = 4;
     private static final int BATCH_BYTES = 1 << 20;
     /** Enough for the ends of two batches, and the padding. */
     private static final int END_BYTES = 2 * RecordFormat.SECTOR_BYTES;
 
-    /**
-     * Chooses the groups whose copies free the most space, less the cost of copying. The copies fill at most about half a segment, unless
-     * a single group is larger. The other groups wait for the next segment. The newest closed segment does not count: the next marks
-     * usually free it.
-     */
-    static Rewrite choose(LogContent content, long segmentBytes) {
-        List<LogContent.ClosedSegment> closed = content.closedSegments();
-        Set<Long> holders = new LinkedHashSet<>();
-        long gain = 0;
-        long gainMax = 0;
-        int count = 0;
-        for (LogContent.ClosedSegment old : closed.subList(0, Math.max(0, closed.size() - 1))) {
-            gain += old.segment().header().fileBytes();
-            for (long group : content.holders(old).keySet()) {
-                gain -= holders.add(group) ? GAIN_MIN * content.group(group).bytes() : 0;
-            }
-            if (gain > gainMax) {
-                gainMax = gain;
-                count = holders.size();
-            }
+    /** The log cannot read the entries that it wants to copy. What it has written is still sound. */
+    static final class UnreadableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnreadableException(IOException cause) {
+            super(cause.getMessage(), cause);
         }
-        return first(holders.stream().limit(count).map(content::group).toList(), segmentBytes / 2);
     }
 
-    private static Rewrite first(List<StoredGroup> groups, long bytesMax) {
-        int count = 0;
-        long bytes = 0;
-        for (StoredGroup group : groups) {
-            bytes += bytes(group);
-            if (count > 0 && bytes > bytesMax) {
-                break;
+    /** Whether a copy of {@code group} would get all its entries. */
+    static boolean canRead(StoredGroup group) {
+        try {
+            long next = group.mark().index() + 1;
+            while (next <= group.lastIndex()) {
+                next = page(group, next).getLast().index() + 1;
             }
-            count++;
+            return true;
+        } catch (UnreadableException e) {
+            return false;
         }
-        return new Rewrite(groups.subList(0, count));
+    }
+
+    private static List<Entry> page(StoredGroup group, SegmentCursor shared, long from)
+            throws UnreadableException {
+        try {
+            return group.read(shared, from, BATCH_BYTES);
+        } catch (IOException e) {
+            return page(group, from); // The shared window may reach a bad sector that this group does not need.
+        }
+    }
+
+    private static List<Entry> page(StoredGroup group, long from) throws UnreadableException {
+        List<Entry> supplied = group.supplied(from, BATCH_BYTES);
+        try {
+            return supplied.isEmpty() ? readNarrowly(group, from) : supplied;
+        } catch (IOException e) {
+            throw new UnreadableException(e);
+        }
+    }
+
+    /* A read of many entries also covers bytes of other groups. */
+    private static List<Entry> readNarrowly(StoredGroup group, long from) throws IOException {
+        try {
+            return group.read(from, BATCH_BYTES);
+        } catch (IOException e) {
+            return group.read(from, 1);
+        }
     }
 
     /** The most room that the copies take in the segment. */
@@ -71,7 +79,8 @@ record Rewrite(List<StoredGroup> groups) {
                 : bytes + bytes / BATCH_BYTES * RecordFormat.HEADER_BYTES + END_BYTES;
     }
 
-    private static long bytes(StoredGroup group) {
+    /** The room for the copy of one group. */
+    static long bytes(StoredGroup group) {
         return BatchBuffer.recordBytes(0) + group.bytes()
                 + BatchBuffer.recordBytes(ConfStateCodec.bytes(group.mark().confState()))
                 + BatchBuffer.recordBytes(BatchBuffer.HARD_STATE_BYTES);
@@ -88,7 +97,7 @@ record Rewrite(List<StoredGroup> groups) {
             batch.mark(group.group(), group.mark(), draft.format());
             long next = group.mark().index() + 1;
             while (next <= group.lastIndex()) {
-                List<Entry> page = group.read(old, next, BATCH_BYTES);
+                List<Entry> page = page(group, old, next);
                 page.forEach(entry -> batch.entry(group.group(), entry, draft.format()));
                 next = page.getLast().index() + 1;
                 if (batch.sealedBytes() > BATCH_BYTES + RecordFormat.HEADER_BYTES) {

@@ -32,6 +32,7 @@ final class Segments {
     private final DirectoryLock lock;
     private final SegmentPreparer preparer;
     private final LogContent content;
+    private final SpacePlanner planner;
     private final boolean isNew;
     private final long cutBytes;
     private ActiveSegment active;
@@ -60,6 +61,7 @@ final class Segments {
         this.lastBatchIsEmpty = found.lastBatchIsEmpty();
         this.mustRoll = found.hasUnusedSegment();
         this.content = found.content();
+        this.planner = new SpacePlanner(content, config.segmentBytes());
         this.cutBytes = found.cutBytes();
         this.isNew = isNew;
     }
@@ -112,6 +114,10 @@ final class Segments {
         return content;
     }
 
+    SpacePlanner planner() {
+        return planner;
+    }
+
     boolean isNew() {
         return isNew;
     }
@@ -133,7 +139,7 @@ final class Segments {
     void write(BatchBuffer buffer) throws WalException {
         waitsForRoom = true;
         if (!buffer.isSealed() && !fitsActiveSegment(buffer)) {
-            roll(Rewrite.choose(content, config.segmentBytes()), buffer);
+            roll(planner.chooseCopies(), buffer);
         }
         writeBatch(buffer);
         waitsForRoom = false;
@@ -152,8 +158,9 @@ final class Segments {
     /** See {@link Wal#purge}. */
     void purge() throws WalFailedException {
         try {
-            content.takeUnneeded().forEach(segment -> preparer.remove(segment.path()));
+            planner.takeDeletions().forEach(segment -> preparer.remove(segment.path()));
             preparer.checkRemoved();
+            planner.askGroups();
         } catch (IOException e) {
             throw failed("deleting old segments in " + directory, e);
         }
@@ -241,13 +248,18 @@ final class Segments {
         try {
             try {
                 beginSegment(rewrite, buffer);
-            } catch (DiskFullException | WalCorruptException notCopied) {
+            } catch (DiskFullException | Rewrite.UnreadableException notCopied) {
                 if (rewrite.groups().isEmpty()) {
                     throw notCopied;
                 }
                 LOGGER.log(Level.WARNING,
                         "old entries not rewritten, the log keeps their segments: "
                                 + notCopied.getMessage());
+                if (notCopied instanceof DiskFullException) {
+                    planner.lackedRoom();
+                } else {
+                    planner.failedToRead(rewrite);
+                }
                 beginSegment(Rewrite.NONE, buffer);
             }
         } catch (DiskFullException e) {

@@ -7,13 +7,14 @@ import io.jangada.raft.model.HardState;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The durable part of one group's log. The entries stay in the files: this object knows where they are, and reads them on request. It
  * follows the group's records, at a start and after each force.
  *
- * <p>Thread-safe: one lock, which no thread holds while it reads the disk. Only the log's thread changes this object.
+ * <p>Thread-safe: one lock, which no thread holds while it reads the disk. Only the log's thread changes its content.
  */
 public final class StoredGroup {
     private final Disk disk;
@@ -21,6 +22,7 @@ public final class StoredGroup {
     private HardState hardState = HardState.EMPTY;
     private SnapshotMark mark = SnapshotMark.NONE;
     private EntryIndex entries = new EntryIndex();
+    private List<Entry> supplied = List.of();
     private long purgedTo;
     /** The highest index that the active segment has of this group. */
     private long segmentIndexMax;
@@ -84,6 +86,28 @@ public final class StoredGroup {
         return entries.parts(from, bytesMin);
     }
 
+    /**
+    * Gives the log consecutive entries that it already has, for its next copy of this group. It uses them if it cannot read its own. It ignores
+    * those that it has replaced by then.
+    */
+    public synchronized void supply(List<Entry> known) {
+        supplied = List.copyOf(known);
+    }
+
+    /** Like {@link #read}, from the supplied entries. Two entries with the same term and index are equal (Raft thesis 3.5). */
+    synchronized List<Entry> supplied(long from, long bytesMax) {
+        List<Entry> page = new ArrayList<>();
+        long bytes = 0;
+        for (Entry entry : supplied) {
+            if (entry.index() == from + page.size() && entries.has(entry.id())
+                    && bytes < bytesMax) {
+                page.add(entry);
+                bytes += BatchBuffer.recordBytes(entry.data().size());
+            }
+        }
+        return page;
+    }
+
     /** Reads all entries into memory. */
     WalRecovery.Group readAll() throws IOException {
         return new WalRecovery.Group(group, hardState(), mark(),
@@ -134,6 +158,9 @@ public final class StoredGroup {
             return;
         }
         mark = next;
+        if (!supplied.isEmpty() && supplied.getLast().index() <= next.index()) {
+            supplied = List.of();
+        }
         if (entries.has(next.id())) {
             entries.dropTo(next.index());
         } else if (!entries.isEmpty() && next.index() >= entries.first()) {
@@ -145,6 +172,7 @@ public final class StoredGroup {
     synchronized void replayReset() {
         mark = SnapshotMark.NONE;
         entries.clear();
+        supplied = List.of();
         purgedTo = 0;
         segmentIndexMax = 0;
     }
@@ -152,6 +180,7 @@ public final class StoredGroup {
     /** Takes over the positions of {@code copy}, which has the same entries in the active segment. */
     synchronized void moveTo(StoredGroup copy) {
         entries = copy.entries;
+        supplied = List.of();
         segmentIndexMax = copy.segmentIndexMax;
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
 import io.jangada.wal.disk.Disk;
@@ -159,6 +161,19 @@ public final class Wal implements Closeable {
         return content.closedBytes();
     }
 
+    /**
+    * Limits the size of the closed segments. They may exceed {@code closedBytesMax} by four segments, and by four times the entries of those
+    * groups that do not do what {@code listener} hears. A later call replaces both values. By default there is no limit.
+    *
+    * @throws IllegalArgumentException if the limit is negative
+    */
+    public void limit(long closedBytesMax, SpaceListener listener) {
+        if (closedBytesMax < 0) {
+            throw new IllegalArgumentException("closedBytesMax is " + closedBytesMax + ", below 0");
+        }
+        segments.planner().limit(closedBytesMax, requireNonNull(listener, "listener"));
+    }
+
     /** The size of all batches that were written since the log was opened. */
     public long writtenBytes() {
         return segments.writtenBytes();
@@ -286,7 +301,7 @@ public final class Wal implements Closeable {
      * The groups that prevent the deletion of the oldest segment. Empty while there are at most
      * {@value #SEGMENTS_PER_GROUP} segments for each group.
      *
-     * @deprecated the log now rewrites the entries of such groups; to limit its size, use {@link #oldestHolders}
+     * @deprecated the log now rewrites the entries of such groups; to limit its size, use {@link #limit}
      */
     @Deprecated
     public Set<Long> holders() {

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests {@code verification/campaign}, and the verdict of {@code fresh-seeds}. It runs no campaign. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 class CampaignScriptTest {
-    private static final String LOG_SPACE = "log space stays within its limits: 9 for 1 bytes of live entries";
 
     /** Maven would report a success for a class that is gone, and would ignore a property that no test reads. */
     @Test
@@ -81,22 +80,11 @@ class CampaignScriptTest {
     }
 
     @Test
-    void onlyTheLogSpaceOfManyGroupsMayBreak(@TempDir Path folder) throws Exception {
-        String known = broken(LOG_SPACE + " of many groups");
-        String end = "echo reached 1 of 2 rare points; exit 1";
-
-        assertThat(freshSeeds(folder, known + end).success()).contains("the known exception");
-        assertThat(Files.readString(folder.resolve("arguments"))).contains("--time 30s");
-        for (String failing : List.of(broken(LOG_SPACE) + end,
-                known + broken("election safety: two leaders") + known + end, known + "exit 1",
-                end, known + "exit 137")) {
-            assertThat(freshSeeds(folder, failing).exitCode()).as(failing).isNotZero();
+    void freshSeedsEndsWithTheStatusOfTheSimulator(@TempDir Path folder) throws Exception {
+        for (int status : List.of(0, 1, 137)) {
+            assertThat(freshSeeds(folder, "exit " + status).exitCode()).isEqualTo(status);
         }
-    }
-
-    private static String broken(String violation) {
-        return "echo 'broken  ./jangada simulate --seed 1000  # io.jangada.simulation.Violation: "
-                + violation + "'\n";
+        assertThat(Files.readString(folder.resolve("arguments"))).contains("--time 30s");
     }
 
     private static Ran freshSeeds(Path folder, String simulator) throws Exception {

@@ -69,19 +69,16 @@ final class LogSpace {
         long extraBytes = EXTRA_SEGMENTS * files.largestBytes();
         long liveBytes = 0;
         long appliedBytes = 0;
-        boolean hasShards = false;
         if (files.bytes() > extraBytes) {
             long applied = member.node().status().applied();
             for (WalRecovery.Group group : SimulatedMember.readLog(scenario, member.id(), disk)) {
-                hasShards |= Shards.isShard(group.group());
                 liveBytes += bytes(group, Long.MAX_VALUE);
                 appliedBytes += group.group() == SimulatedMember.GROUP ? bytes(group, applied) : 0;
             }
         }
         if (overLive.lasts(files.bytes() > LIVE_FACTOR * liveBytes + extraBytes, files)) {
-            // Scripts recognize the known exception by the last words (README.md, "The known exception").
             throw violation(member, files.bytes() + " bytes of files for " + liveBytes
-                    + " bytes of live entries" + (hasShards ? " of many groups" : ""));
+                    + " bytes of live entries");
         }
         // Only a snapshot frees applied entries, and it waits for the state machine.
         if (overLimit.lasts(appliedBytes > limits.diskBytes() + files.largestBytes()

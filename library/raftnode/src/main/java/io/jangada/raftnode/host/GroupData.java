@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, PromiseLedger ledger,
         BooleanSupplier closing) {
+
     StoredGroup stored(long group) {
         return writer.stored(group);
     }
@@ -68,10 +69,14 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     void discard(long group) throws IOException {
+        discardLog(group);
+        snapshots.deleteAll(group);
+    }
+
+    void discardLog(long group) throws IOException {
         Tombstone before = Tombstone.of(stored(group));
         members.discarded(group);
         replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before);
-        snapshots.deleteAll(group);
     }
 
     void destroy(long group) throws IOException {

@@ -35,6 +35,8 @@ final class Compaction {
     private long wanted;
     /** The host needs the room of the entries up to this index. */
     private long forced;
+    /** The applied index when the last snapshot for that room began. */
+    private long triedIndex;
     /** About the size of the applied entries that count towards the next snapshot. */
     private long appliedBytes;
 
@@ -87,14 +89,25 @@ final class Compaction {
         compact(progress);
     }
 
-    /** Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. */
+    /**
+     * Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. This member makes one only if
+     * its last one does not cover them.
+     */
     void force(long index) {
+        long applied = node.status().applied();
         forced = Math.max(forced, index);
-        if (wanted >= index) {
-            compact();
-        } else if (node.status().applied() > Math.max(wanted, storage.firstIndex() - 1)) {
-            snapshots.makeDurable();
+        wanted = Math.max(wanted, Math.min(forced, Math.min(durable.index(), applied)));
+        compact();
+        // A state does not cover the empty entries at the end of the log, and another snapshot would not either.
+        if (Math.min(index, applied) > Math.max(wanted, storage.firstIndex() - 1)
+                && applied > triedIndex && snapshots.makeDurable()) {
+            triedIndex = applied;
         }
+    }
+
+    /** Records that a snapshot has failed, so that another one may help. */
+    void notWritten() {
+        triedIndex = 0;
     }
 
     /** Removes the entries that lagging members no longer need. */

@@ -205,6 +205,16 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     }
 
     @Override
+    public void unreadable() {
+        loop.execute(() -> {
+            loop.handle(new GroupEvent.ReadFailed(loop.nanos()));
+            writer.stored(group.id())
+                    .supply(LogTail.entriesAfter(storage, storage.firstIndexInMemory() - 1));
+            compaction.force(storage.firstIndexInMemory() - 1);
+        });
+    }
+
+    @Override
     public void failed(Exception failure) {
         loop.fail(failure);
     }
@@ -316,6 +326,7 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
 
     @Override
     public void notWritten(Exception failure) {
+        compaction.notWritten();
         observers.tell(one -> one.snapshotFailed(failure));
     }
 

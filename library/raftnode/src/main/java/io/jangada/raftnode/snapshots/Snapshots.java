@@ -262,15 +262,14 @@ public final class Snapshots implements SnapshotSource {
         makeDurable();
     }
 
-    /**
-     * Makes the state durable, so that the group can remove old log entries. Does nothing while
-     * that is in progress.
-     */
-    public void makeDurable() {
-        if (!busy) {
-            busy = true;
-            begin(false);
+    /** Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress. */
+    public boolean makeDurable() {
+        if (busy) {
+            return false;
         }
+        busy = true;
+        begin(false);
+        return true;
     }
 
     /** See {@code RaftNode.takeSnapshot}. Any thread. */

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.storage;
 
 import io.jangada.raft.StorageAppend;
+import io.jangada.wal.SpaceListener;
 import java.util.List;
 
 /** A group, as the log writer sees it. The WAL loop calls its methods. */
@@ -23,8 +24,11 @@ public interface WalClient {
      */
     void diskFull(boolean full);
 
-    /** The log is above its limit, and its oldest segment has entries of this group up to {@code index}. */
+    /** The log is above its limit, and its oldest segments have entries of this group up to {@code index}. */
     void holdsLog(long index);
+
+    /** See {@link SpaceListener#unreadable}. */
+    void unreadable();
 
     /** The log has failed and writes nothing more. */
     void failed(Exception failure);

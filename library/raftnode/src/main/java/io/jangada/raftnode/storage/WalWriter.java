@@ -8,6 +8,7 @@ import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.StallDetector;
 import io.jangada.raftnode.trace.Instruments;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SpaceListener;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalException;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +66,6 @@ public final class WalWriter {
     private final EventLoop loop;
     private final Instruments instruments;
     private final long closedBytesMax;
-    private final LogHolders logHolders;
     private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final StallDetector stalls = new StallDetector(1);
@@ -92,11 +94,17 @@ public final class WalWriter {
     private volatile boolean isOverLimit;
     private volatile boolean hasGroups;
 
-    /** @param closedBytesMax the size of the closed segments above which groups must give up old entries */
-    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
+    /**
+    * Takes {@code wal} over.
+    *
+    * @param closedBytesMax the size of the closed segments above which groups must give up old entries
+    * @param damaged gets a group whose unreadable entries keep the log above that size; it must not block
+    */
+    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax,
+            LongConsumer damaged) {
         this.closedBytesMax = closedBytesMax;
         this.wal = wal;
-        logHolders = new LogHolders(wal, closedBytesMax);
+        wal.limit(closedBytesMax, new Requests(damaged));
         this.loop = loop;
         this.instruments = instruments;
         hasGroups = wal.groups().stream().anyMatch(group -> !group.hardState().isEmpty());
@@ -398,21 +406,31 @@ public final class WalWriter {
         written.forEach(WalClient::written);
     }
 
-    /** Deletes the segments that no group needs. If too many remain, tells the groups that hold the oldest one. */
+    /** Deletes the segments that no group needs, and passes the log's requests to the groups. */
     private void purge() throws WalException {
-        boolean hasGrown = wal.closedBytes() != closedBytes;
         wal.purge();
-        logHolders.purged(hasGrown);
-        boolean isNews = hasGrown || wal.closedBytes() != closedBytes;
         closedBytes = wal.closedBytes();
         isOverLimit = closedBytes > closedBytesMax;
-        if (isOverLimit && isNews) {
-            Map<Long, Long> holders = logHolders.choose();
-            for (WalClient client : clients.keySet()) {
-                Long index = holders.get(client.group());
-                if (index != null) {
-                    client.holdsLog(index);
-                }
+    }
+
+    private final class Requests implements SpaceListener {
+        private final LongConsumer overdue;
+
+        Requests(LongConsumer overdue) {
+            this.overdue = overdue;
+        }
+
+        @Override
+        public void release(long group, long index) {
+            Optional.ofNullable(clientsByGroup.get(group))
+                    .ifPresent(client -> client.holdsLog(index));
+        }
+
+        @Override
+        public void unreadable(long group, boolean isOverdue) {
+            Optional.ofNullable(clientsByGroup.get(group)).ifPresent(WalClient::unreadable);
+            if (isOverdue) {
+                overdue.accept(group);
             }
         }
     }
