@@ -43,7 +43,7 @@ final class Promises implements AutoCloseable {
         lastUp = up.keySet();
         for (Container member : up.values()) {
             try {
-                voters.retainAll(names(member, false));
+                voters.retainAll(pods(member));
             } catch (IOException ignored) { // It has just stopped.
             }
         }
@@ -72,7 +72,7 @@ final class Promises implements AutoCloseable {
         assertThat(expected).isNotEmpty();
         Map<String, Container> up = kubelet.up();
         for (Container member : up.values()) {
-            assertThat(names(member, true)).containsExactlyInAnyOrderElementsOf(up.keySet());
+            assertThat(names(member)).containsExactlyInAnyOrderElementsOf(up.keySet());
             Set<String> lost = new HashSet<>(expected);
             post(member, "kv/range", Map.of("key", base64("key/"), "range_end", base64("key0")))
                     .findValuesAsText("value").forEach(lost::remove);
@@ -81,9 +81,16 @@ final class Promises implements AutoCloseable {
         return expected.size();
     }
 
-    private static List<String> names(Container member, boolean isLinearizable)
+    /* A member of an earlier release is ready before it has published its name. */
+    private static List<String> pods(Container member) throws IOException, InterruptedException {
+        return post(member, "cluster/member/list", Map.of("linearizable", false))
+                .findValues("peerURLs").stream()
+                .map(urls -> urls.path(0).asText().replaceAll(".*//|[.:].*", "")).toList();
+    }
+
+    private static List<String> names(Container member)
             throws IOException, InterruptedException {
-        return post(member, "cluster/member/list", Map.of("linearizable", isLinearizable))
+        return post(member, "cluster/member/list", Map.of("linearizable", true))
                 .path("members").valueStream()
                 .map(one -> one.path("name").asText()).toList();
     }
