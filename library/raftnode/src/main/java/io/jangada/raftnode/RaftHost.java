@@ -162,7 +162,8 @@ public final class RaftHost implements AutoCloseable {
      * destroyed. Idempotent.
      *
      * <p>A later start with {@link GroupStart#NEW} begins the next generation: an empty group that ignores the old one's members and
-     * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.
+     * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it. That also
+     * undoes a start with {@code NEW} that only this member has made.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed
@@ -177,7 +178,8 @@ public final class RaftHost implements AutoCloseable {
      * host keeps them, and rewrites the entries from time to time. The member's term and vote stay. Blocks until the change is durable.
      *
      * <p>You can start the group here again, with {@link GroupStart#JOIN} and an empty state machine. The other members then repair this
-     * one, if it is still a member or is added again.
+     * one, if it is still a member or is added again. If all members have discarded the group, a start with {@link GroupStart#NEW}
+     * stops after 10 s with the reason; {@link #destroy} it to use its number again.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed

@@ -61,6 +61,20 @@ final class Hosts {
         cluster.disk(id).restart(Tear.LOSE_ALL);
     }
 
+    /** Restarts the host with an empty disk, and without a group. */
+    void wipe(long id) throws IOException {
+        crash(id);
+        cluster.disks.remove(id);
+        open(id);
+    }
+
+    /** Waits until the member is a voter that may vote. */
+    void awaitVote(long id, long group) {
+        pause();
+        cluster.await(() -> node(id, group).status().votes()
+                && node(id, group).status().confState().voters().contains(id), "a vote");
+    }
+
     /** Starts a new group on all its members. */
     void begin(long group, long... members) throws IOException {
         for (long id : members) {

@@ -964,8 +964,11 @@ class RejoinTest {
         cluster.crash(2);
         startOn(cluster, 1, new MemoryDisk());
         cluster.start(2, GroupStart.NEW);
-        cluster.loops.runFor(WHILE);
-        assertThat(cluster.node(1).status().votes()).isFalse();
+        try (LogLines log = new LogLines()) {
+            cluster.loops.runFor(WHILE);
+            assertThat(log.beginningWith("member has lost data")).singleElement().asString()
+                    .contains("peer 2 knows run 1");
+        }
     }
 
     /**

@@ -14,6 +14,7 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.LossCheck;
+import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.PromiseLedger;
@@ -39,6 +40,7 @@ public final class PeerRecovery {
     private final Peers peers;
     private final Groups<VotingGroup> groups;
     private final PromiseLedger ledger;
+    private final LossScope scope;
     private final LossCheck check;
     private final PagedReports pages;
     private final Run run;
@@ -48,10 +50,11 @@ public final class PeerRecovery {
     private final Map<Long, Report> tracked = new TreeMap<>();
 
     public PeerRecovery(Peers peers, Groups<VotingGroup> groups, MemberFile file,
-            PromiseLedger ledger, Clock clock) {
+            PromiseLedger ledger, LossScope scope, Clock clock) {
         this.peers = peers;
         this.groups = groups;
         this.ledger = ledger;
+        this.scope = scope;
         check = new LossCheck(file, groups, ledger, clock);
         pages = new PagedReports(peers, file, groups, check, ledger);
         run = file.saved().run();
@@ -124,6 +127,7 @@ public final class PeerRecovery {
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.peerKnows(peer, report.known());
         ledger.receiveReport(peer, report, reply);
+        scope.maybeAsk(peer);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {

@@ -11,11 +11,18 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the messages of other {@linkplain Generations generations} away from a group. A member with a log accepts only its own range of
- * terms. A member without a log moves on to any later range, until it hears a leader.
+ * terms. A member without a log moves on to any later range, until it hears a leader. Two kinds of members have lost data, and
+ * follow a leader of another range:
+ *
+ * <ul>
+ * <li>One that has no entry yet moves on to a later range. It has lost its generation too, and has begun the first one again.
+ * <li>One that has destroyed a generation without a campaign moves back. It had begun that generation by mistake.
+ * </ul>
  *
  * <p>Two messages have no term. Beyond range 0, a forwarded proposal carries the range as an extra first entry, its <em>stamp</em>. A
  * forwarded read passes: it changes nothing, and its answer has a term.
@@ -28,15 +35,23 @@ public final class Fence {
     private static final int STAMP_FORMAT = 0;
 
     private final Group group;
+    private final BooleanSupplier hasLostAll;
     /* Written under the lock, read by any thread. */
     private volatile int range;
     private volatile boolean isSettled;
+    private boolean mayGoBack;
     private boolean hasWarned;
 
-    /** For a group that starts. */
-    public Fence(Group group) {
+    /**
+    * For a group that starts with {@code storedTerm} on its disk. If its own term is lower, it may go back.
+    *
+    * @param hasLostAll whether this member has recorded a loss, and its log is that of a new, empty group; thread-safe
+    */
+    public Fence(Group group, long storedTerm, BooleanSupplier hasLostAll) {
         this.group = group;
-        range = Generations.range(group.status().term());
+        this.hasLostAll = hasLostAll;
+        range = Generations.range(storedTerm);
+        mayGoBack = group.status().term() < storedTerm;
         isSettled = group.status().membership().isKnown();
     }
 
@@ -78,11 +93,16 @@ public final class Fence {
     /** Returns whether {@code message} is in this member's range afterwards. */
     private synchronized boolean maybeMoveOn(Message message) {
         int sent = Generations.range(message.term());
-        if (!isSettled && sent >= range && Generations.of(message.term()) <= Generations.MAX) {
+        boolean isFromLeader = message instanceof Message.Heartbeat
+                || message instanceof Message.AppendRequest
+                || message instanceof Message.InstallSnapshot;
+        boolean follows = sent >= range
+                ? !isSettled || (isFromLeader && hasLostAll.getAsBoolean())
+                : isFromLeader && mayGoBack;
+        if (follows && Generations.of(message.term()) <= Generations.MAX) {
             range = sent;
-            isSettled = message instanceof Message.Heartbeat
-                    || message instanceof Message.AppendRequest
-                    || message instanceof Message.InstallSnapshot;
+            isSettled = isFromLeader;
+            mayGoBack = false;
         } else if (sent != range && !hasWarned) {
             hasWarned = true;
             LOGGER.log(group.level(Level.WARNING, "a peer has another generation"),

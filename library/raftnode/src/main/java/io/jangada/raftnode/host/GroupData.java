@@ -12,6 +12,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.peers.StoredMembers;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.storage.WalWriter;
@@ -96,11 +97,20 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
 
     /* The term and the vote stay. A member without a term has promised nothing, and needs no tombstone. */
     private void replaceLog(long group, Tombstone tombstone) throws IOException {
-        HardState last = stored(group).hardState();
+        HardState last = promised(stored(group));
         if (!last.isEmpty()) {
             writeNow(group, true, tombstone.mark(), new HardState(last.term(), last.vote(), 0));
             release(group); // Deletes the segments that only this group needed.
         }
+    }
+
+    /* Without pre-votes, a member that has begun a generation alone raises its term for ever. If it returns, it recovers before it votes. */
+    private HardState promised(StoredGroup stored) {
+        EntryId first = stored.mark().id();
+        boolean wasAlone = Generations.of(first.term()) > 0
+                && !Generations.isPastStart(new EntryId(first.term(), stored.lastIndex()))
+                && stored.hardState().vote() == memberId;
+        return wasAlone ? new HardState(first.term(), 0, 0) : stored.hardState();
     }
 
     void checkOpen() {

@@ -196,13 +196,16 @@ public final class LifeCycle {
             throws IOException {
         long group = config.group();
         saveAddresses(config);
+        boolean mayGoBack = Tombstone.of(data.stored(group)) != Tombstone.NONE
+                && !Generations.hasCampaigned(data.stored(group).hardState().term());
         prepareLog(config);
         if (host.settings.transport().plugged() == null) {
             ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
                     host.bursts);
         }
         RunningNode<R> node = new RunningNode<>(host, config, machine,
-                (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState));
+                (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
+                mayGoBack);
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
@@ -231,6 +234,7 @@ public final class LifeCycle {
         }
         maybeRecordLoss(config, tombstone != Tombstone.NONE);
         if (tombstone != Tombstone.NONE) {
+            host.lossScope.include(config.group(), stored.hardState().term());
             data.revive(config.group());
         }
     }

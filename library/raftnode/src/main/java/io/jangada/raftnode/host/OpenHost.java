@@ -34,6 +34,7 @@ import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.raftnode.recovery.PromiseLedger;
@@ -106,6 +107,7 @@ public final class OpenHost {
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
     final PromiseLedger ledger;
+    final LossScope lossScope;
     final PeerRecovery recovery;
     final Introductions introductions;
     final LeaderBalancer balancer;
@@ -163,7 +165,8 @@ public final class OpenHost {
         Groups<VotingGroup> voting = groups.view(RunningNode::voting);
         Groups<GossipGroup> gossip = groups.view(RunningNode::gossip);
         ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
-        recovery = new PeerRecovery(peers, voting, memberFile, ledger, clock);
+        lossScope = new LossScope(peers, memberFile, voting, ledger, writer::stored);
+        recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock);
         introductions = new Introductions(peers, gossip, recovery,
                 new PeerRemovals(peers, gossip, formerGroups, ledger, heartbeats), nodeLoop, clock,
                 from.version(), this::fail);

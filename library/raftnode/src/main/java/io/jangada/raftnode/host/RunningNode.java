@@ -16,6 +16,7 @@ import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Channels;
 import io.jangada.raft.node.Node;
@@ -145,9 +146,13 @@ public final class RunningNode<R> {
     /** Whether the peers may send messages. Written by the thread that starts the group, read by the network's threads. */
     private volatile boolean isOpen;
 
-    /** Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk. */
+    /**
+    * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
+    *
+    * @param mayGoBack whether this member may join an earlier generation: see {@link Fence}
+    */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine,
-            GroupRecovery.LogWriter marks) throws IOException {
+            GroupRecovery.LogWriter marks, boolean mayGoBack) throws IOException {
         this.host = host;
         this.machine = machine;
         long id = config.group();
@@ -172,12 +177,15 @@ public final class RunningNode<R> {
                 .recover(storage, snapshots);
         AppliedState applied = recovered.applied();
         EntryId end = new EntryId(storage.durable().term(), storage.lastIndex());
+        if (mayGoBack && end.index() == 0) {
+            storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
+        }
 
         // The two state machines.
         Acknowledgements acknowledgements = new Acknowledgements();
         PeerHealth health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> acknowledgements.isIntact(peer, host.ledger.lastReport(peer, id)));
-        group = new Group(config, memberId, end.term(),
+        group = new Group(config, memberId, storage.durable().term(),
                 AppliedMembership.of(applied.index(), applied.confState()), health, host.bursts);
         observers = new Observers(group);
         core = new RawNode(
@@ -196,8 +204,10 @@ public final class RunningNode<R> {
                 new VotingRight.Start(config, memberId, end, recovered.lastChange(),
                         random.nextLong()),
                 () -> group.status().membership(), loop::handle, host.bursts, host.memberFile,
-                host.recovery::knowsMissingRun);
-        voting = new VotingGroup(group, loop, new Fence(group), storage, right, acknowledgements,
+                host.recovery::knowsMissingRun, host.lossScope::excludes);
+        var fence = new Fence(group, end.term(), () -> right.state() == VotingRight.State.LOST_DATA
+                && Generations.isEmptyStart(node.status().last()));
+        voting = new VotingGroup(group, loop, fence, storage, right, acknowledgements,
                 new Rejoin(group, loop, health, node, proposer::propose));
         gossip = new GossipGroup(voting, new Laziness(this::lazinessChanged), this::wasRemoved,
                 new SkippedEntries(config.skippedEntries(), applied.index()));

@@ -175,7 +175,9 @@ public final class GroupRecovery {
 
     private void checkGeneration(AppliedState held) throws IOException {
         int range = Generations.range(held.last().term());
-        if (held.index() > 0 && range < Generations.range(hardState.term())) {
+        // A member that has lost all may have moved on from the beginning of a group: see Fence.
+        boolean hasMovedOn = Generations.isEmptyStart(mark.id()) && held.last().equals(mark.id());
+        if (held.index() > 0 && !hasMovedOn && range < Generations.range(hardState.term())) {
             throw new IOException("group " + config.group() + " is in "
                     + Generations.describe(Generations.range(hardState.term()))
                     + ", but the state machine has the state of " + Generations.describe(range)

@@ -3,7 +3,9 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
@@ -42,6 +44,9 @@ public final class LossCheck {
     /** How long a peer may hear another process with this member's ID before this one stops. The other process may just have ended. */
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
 
+    /** How many ticks of 100 ms a leader has to show that the members in a configuration are outdated. */
+    private static final int NO_DATA_TICKS = 100;
+
     private final MemberFile file;
     private final Groups<VotingGroup> groups;
     private final PromiseLedger ledger;
@@ -52,6 +57,8 @@ public final class LossCheck {
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
     private final Set<Long> waiting = new TreeSet<>();
+    /** By group, for how many ticks none of its members has had data. */
+    private final Map<Long, Integer> withoutDataTicks = new HashMap<>();
     /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
@@ -71,6 +78,31 @@ public final class LossCheck {
     /** Lets 100 ms pass. */
     public void tick() {
         List.copyOf(waiting).forEach(group -> check(group, 1));
+        Set<Long> lost = file.saved().losses.keySet();
+        withoutDataTicks.keySet().retainAll(lost);
+        lost.stream().map(groups::get).filter(Objects::nonNull).forEach(group -> {
+            check(group.id(), 0);
+            failIfNobodyHasData(group);
+        });
+    }
+
+    /* Only a leader ends a loss, and only members without one elect it. A member that joins may just wait to be added. */
+    private void failIfNobodyHasData(VotingGroup group) {
+        boolean isHopeless = group.group().config().start() == GroupStart.NEW
+                && !group.status().isStopped() && group.status().leader() == 0
+                && !Generations.isPastStart(group.storage().durable())
+                && group.members().stream().filter(id -> id != group.group().memberId())
+                        .map(peer -> ledger.lastReport(peer, group.id()))
+                        .allMatch(report -> report.loss() != null
+                                && !Generations.isPastStart(report.durable()))
+                && group.members().size() > 1;
+        if (!isHopeless) {
+            withoutDataTicks.remove(group.id());
+        } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
+            group.loop().fail(new IllegalStateException("group " + group.id()
+                    + " can never elect a leader: all its members have discarded or lost"
+                    + " its data. To begin it again, destroy it on each host, and then start it with GroupStart.NEW"));
+        }
     }
 
     private void check(long id, int ticks) {

@@ -45,6 +45,8 @@ public final class MemberFile implements Losses {
     private volatile boolean isFull;
     /** Written by the node loop, read by any thread. */
     private volatile boolean coversAllGroups;
+    /** Set by the thread that records a loss, read by the node loop. */
+    private volatile boolean hasSeenLoss;
 
     /**
      * Reads the record and adds a new run. Blocks until that is durable. The caller holds the directory's lock, and closes {@code file}.
@@ -67,6 +69,7 @@ public final class MemberFile implements Losses {
         file.write(next.encode());
         saved = new MemberRecord(next.encode());
         lost.addAll(next.losses.keySet());
+        hasSeenLoss = !lost.isEmpty();
         coversAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
     }
 
@@ -146,6 +149,11 @@ public final class MemberFile implements Losses {
         coversAllGroups = true;
     }
 
+    /** Whether this run has known of a loss, even if that is repaired. */
+    boolean hasSeenLoss() {
+        return hasSeenLoss || coversAllGroups;
+    }
+
     @Override
     public boolean coversAllGroups() {
         return coversAllGroups;
@@ -172,6 +180,7 @@ public final class MemberFile implements Losses {
     public void add(long group) {
         recovered.remove(group);
         lost.add(group);
+        hasSeenLoss = true;
         update(record -> record.losses.putIfAbsent(group, false), () -> {});
     }
 

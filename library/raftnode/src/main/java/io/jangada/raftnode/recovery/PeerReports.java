@@ -2,6 +2,7 @@
 package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
@@ -9,6 +10,7 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -125,8 +127,22 @@ final class PeerReports {
             if (!now.equals(reports.put(group, now))) {
                 changed.add(group);
             }
+            if (now.votes()) {
+                dropLaterGenerations(group, now.durable());
+            }
             if (!now.asks() && !now.durable().equals(settled.put(group, now.durable()))) {
                 isSaved = false;
+            }
+        }
+    }
+
+    /* The peer had begun a later generation by mistake, and has returned. That term would hide all its real promises. */
+    private void dropLaterGenerations(Long group, EntryId log) {
+        for (Map<Long, EntryId> kept : List.of(promises, held)) {
+            EntryId promise = kept.get(group);
+            if (promise != null && Generations.isPastStart(log) && !Generations.isPastStart(promise)
+                    && Generations.range(promise.term()) > Generations.range(log.term())) {
+                kept.remove(group);
             }
         }
     }

@@ -38,7 +38,8 @@ class VotingRightTest {
         GroupConfig config = GroupConfig.builder(GROUP, GroupStart.NEW,
                 List.of(member(1), member(2), member(3))).build();
         return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN),
-                () -> membership, events::add, LogLevels.UNCHANGED, losses, doubting::contains);
+                () -> membership, events::add, LogLevels.UNCHANGED, losses, doubting::contains,
+                group -> false);
     }
 
     private static RecoveryAnswer answer(EntryId promise) {

@@ -43,6 +43,11 @@ public final class Generations {
         return start(2 * checked(generation) + 1);
     }
 
+    /** Whether a member in {@code term} has seen a campaign of its generation. Before that, it has promised nothing there. */
+    public static boolean hasCampaigned(long term) {
+        return inFirstRange(term) > BOOTSTRAP.term();
+    }
+
     public static boolean isEmptyStart(EntryId id) {
         return id.equals(start(2 * of(id.term())));
     }

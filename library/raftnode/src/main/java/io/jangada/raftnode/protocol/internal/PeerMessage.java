@@ -4,6 +4,7 @@ package io.jangada.raftnode.protocol.internal;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V1;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V4;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
@@ -50,7 +51,10 @@ public sealed interface PeerMessage {
                 new Kind<>(12, V3, PageAnswer.class, PageAnswer::read),
                 new Kind<>(13, V3, PagesWanted.class, in -> new PagesWanted()),
                 new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
-                new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read)));
+                new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read),
+                new Kind<>(18, V4, GroupsWanted.class,
+                        in -> new GroupsWanted(Run.read(in), in.int64())),
+                new Kind<>(19, V4, StoredGroups.class, StoredGroups::read)));
 
         private Tags() {}
     }
@@ -243,6 +247,39 @@ public sealed interface PeerMessage {
     record PagesWanted() implements PeerMessage {
         @Override
         public void write(FieldWriter out) {}
+    }
+
+    /** The sender's {@code run} has found a loss, and asks for the receiver's groups from the number {@code first} on. */
+    record GroupsWanted(Run run, long first) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            run.write(out);
+            out.int64(first);
+        }
+    }
+
+    /**
+     * The groups of the sender that have had a campaign, whether they run, are stopped or are destroyed.
+     *
+     * @param terms by group, its term. More groups may follow if there are {@link #GROUPS_MAX}
+     */
+    record StoredGroups(GroupsWanted asked, Map<Long, Long> terms) implements PeerMessage {
+        public static final int GROUPS_MAX = 4_000;
+
+        public StoredGroups {
+            terms = Map.copyOf(terms);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            asked.write(out);
+            out.map(terms, out::int64);
+        }
+
+        private static StoredGroups read(FieldReader in) {
+            return new StoredGroups(new GroupsWanted(Run.read(in), in.int64()),
+                    in.map(GROUPS_MAX, in::int64));
+        }
     }
 
     /**

@@ -53,6 +53,9 @@ class PeerMessageTest {
     private static final List<PeerMessage> EXTENSIBLE = List.of(
             new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
                     new Stalls(false, true)),
+            new PeerMessage.GroupsWanted(new Run(1, 2), -3),
+            new PeerMessage.StoredGroups(new PeerMessage.GroupsWanted(new Run(1, 2), -3),
+                    Map.of(4L, 5L)),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
