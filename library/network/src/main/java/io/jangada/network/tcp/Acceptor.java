@@ -64,7 +64,7 @@ final class Acceptor {
     private final ConcurrentHashMap<Long, Connection> streams = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, Connection> entryStreams = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger snapshots = new AtomicInteger();
+    private final TransferSlots snapshots;
     private final LoggedReasons refusals;
     private final TransferLevels levels;
     private final PeerHooks hooks;
@@ -73,6 +73,7 @@ final class Acceptor {
             Peers peers, NetworkListener listener, TcpOptions options) {
         this.identity = identity;
         this.limits = limits;
+        this.snapshots = new TransferSlots(limits.snapshots().receivesMax());
         this.runtime = runtime;
         this.levels = new TransferLevels(runtime.clock());
         this.channels = channels;
@@ -336,12 +337,11 @@ final class Acceptor {
     }
 
     private Conversation snapshot(Connection connection, long from) throws ProtocolException {
-        if (snapshots.incrementAndGet() > limits.snapshots().receivesMax()) {
-            snapshots.decrementAndGet();
+        if (!snapshots.maybeTake(from)) {
             throw new ProtocolException("busy with other snapshots");
         }
         connection.watch(limits.times().snapshotStallMillis());
         return new SnapshotReceive(connection, identity, from, listener, limits,
-                connection.loop(), runtime.blocking(), snapshots::decrementAndGet, levels);
+                connection.loop(), runtime.blocking(), () -> snapshots.release(from), levels);
     }
 }

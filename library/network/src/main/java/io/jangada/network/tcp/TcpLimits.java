@@ -48,9 +48,9 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
      * @param chunkBytes the size of a part
      * @param windowChunks the number of parts that may be unacknowledged
      * @param sendsMax the number of snapshots that are sent at the same time; further ones fail
-     *     at once
+     *     at once. As many peers again may get one each, if they have none
      * @param receivesMax the number of snapshots that are received at the same time; further
-     *     ones are refused
+     *     ones are refused, with the same exception
      * @param bytesPerSecondMax the common rate of all sent snapshots; 0 for no limit
      */
     public record Snapshots(int chunkBytes, int windowChunks, int sendsMax, int receivesMax,

@@ -30,7 +30,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +68,7 @@ public final class TcpNetwork implements Network {
     private final Pace pace;
     private final TransferLevels levels;
     private final Dialer dialer;
-    private final AtomicInteger snapshots = new AtomicInteger();
+    private final TransferSlots snapshots;
     private final Set<SnapshotSend> sending = ConcurrentHashMap.newKeySet();
     private final PeerCounters strangers = new PeerCounters();
 
@@ -108,6 +107,7 @@ public final class TcpNetwork implements Network {
         this.levels = new TransferLevels(runtime.clock());
         this.pace = new Pace(limits.snapshots().bytesPerSecondMax());
         this.options = options;
+        this.snapshots = new TransferSlots(limits.snapshots().sendsMax());
         this.dialer = new Dialer(identity, limits, runtime, channels, options, Names.SYSTEM);
     }
 
@@ -179,12 +179,12 @@ public final class TcpNetwork implements Network {
     public void sendSnapshot(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered) {
         Optional<PeerAddress> peer = address(message.to());
-        if (peer.isEmpty() || !startSnapshot()) {
+        if (peer.isEmpty() || !snapshots.maybeTake(message.to())) {
             failSnapshot(source, delivered);
             return;
         }
         var loop = runtime.loops().next();
-        var ending = new SnapshotEnding(delivered);
+        var ending = new SnapshotEnding(message.to(), delivered);
         var send = new SnapshotSend(group, message, source, ending, limits, loop,
                 runtime.blocking(), pace, levels);
         ending.send = send;
@@ -196,14 +196,6 @@ public final class TcpNetwork implements Network {
         return closed || listener == null
                 ? Optional.empty()
                 : Optional.ofNullable(addresses.get(peer));
-    }
-
-    private boolean startSnapshot() {
-        if (snapshots.incrementAndGet() > limits.snapshots().sendsMax()) {
-            snapshots.decrementAndGet();
-            return false;
-        }
-        return true;
     }
 
     private void failSnapshot(SnapshotSource source, Consumer<Boolean> delivered) {
@@ -223,10 +215,12 @@ public final class TcpNetwork implements Network {
      * begin.
      */
     private final class SnapshotEnding implements Consumer<Boolean> {
+        private final long peer;
         private final Consumer<Boolean> delivered;
         private @Nullable SnapshotSend send;
 
-        SnapshotEnding(Consumer<Boolean> delivered) {
+        SnapshotEnding(long peer, Consumer<Boolean> delivered) {
+            this.peer = peer;
             this.delivered = delivered;
         }
 
@@ -235,7 +229,7 @@ public final class TcpNetwork implements Network {
             if (send != null) {
                 sending.remove(send);
             }
-            snapshots.decrementAndGet();
+            snapshots.release(peer);
             delivered.accept(success);
         }
     }
