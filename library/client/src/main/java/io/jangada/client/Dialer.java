@@ -17,28 +17,38 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the connections and the timers of a client. Immutable. */
 record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls,
-        long attemptTimeoutNanos) {
+        long attemptTimeoutNanos, Names names) {
 
     /** The longest result, and room for the addresses beside it. */
     private static final int FRAME_BYTES_MAX = Frames.MESSAGE_BYTES_MAX + (1 << 20);
     private static final int CONNECT_MILLIS = 10_000;
+
+    /** Looks up the addresses of a name. Blocks. */
+    interface Names {
+        InetAddress[] lookUp(String name) throws IOException;
+    }
 
     /** Runs {@code task} on the client's loop after a delay. */
     Future<?> schedule(Runnable task, long delayNanos) {
         return threads.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Connects in the background. If the name has several addresses, each further failure leads to the next one. */
-    void dial(HostPort address, int failureCount, Connection connection) {
+    /** Connects in the background. If the name has several addresses, each further failure leads to the next one, unless one is {@code pinned}. */
+    void dial(HostPort address, @Nullable InetAddress pinned, int failureCount,
+            Connection connection) {
         threads.blocking().execute(() -> {
             try {
-                InetAddress[] all = InetAddress.getAllByName(address.host());
+                InetAddress[] all = pinned == null
+                        ? names.lookUp(address.host())
+                        : new InetAddress[]{pinned};
                 InetAddress chosen = all[failureCount % all.length];
                 SslContext context = tls == null ? null : context(tls);
                 threads.maybeExecute(() -> bootstrap(address, context, connection)
@@ -50,6 +60,18 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls,
             } catch (IOException | RuntimeException e) {
                 // The TLS library throws many kinds of exceptions for an unsuitable key.
                 threads.maybeExecute(() -> connection.fail(e));
+            }
+        });
+    }
+
+    /** Looks up a name in the background, and gives {@code found} its addresses on the client's loop; none after a failure. */
+    void lookUp(HostPort name, Consumer<List<InetAddress>> found) {
+        threads.blocking().execute(() -> {
+            try {
+                List<InetAddress> all = List.of(names.lookUp(name.host()));
+                threads.maybeExecute(() -> found.accept(all));
+            } catch (IOException e) {
+                threads.maybeExecute(() -> found.accept(List.of()));
             }
         });
     }

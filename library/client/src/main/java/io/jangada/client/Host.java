@@ -5,11 +5,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.client.internal.Outcome;
 import io.jangada.network.HostPort;
+import java.net.InetAddress;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a service, with at most one connection. It connects on demand, and pauses after a failure. Belongs to the client's loop. */
 final class Host {
     private final HostPort address;
+    /** Null if any address of the name will do. */
+    private final @Nullable InetAddress pinned;
     private final Dialer dialer;
     private @Nullable Connection connection;
     /** Why the last connection ended; null again after a handshake. */
@@ -18,13 +22,19 @@ final class Host {
     private long reconnectNanos;
     private long memberId;
 
-    Host(HostPort address, Dialer dialer) {
+    Host(HostPort address, @Nullable InetAddress pinned, Dialer dialer) {
+        this.pinned = pinned;
         this.address = address;
         this.dialer = dialer;
     }
 
     HostPort address() {
         return address;
+    }
+
+    /** The IP address at the other end of the connection, once that is open. */
+    Optional<InetAddress> remote() {
+        return connection == null ? Optional.empty() : connection.remote();
     }
 
     /** The member at the other end of the connection; 0 without one. */
@@ -61,7 +71,7 @@ final class Host {
     void maybeConnect() {
         if (connection == null && (failure == null || System.nanoTime() - reconnectNanos >= 0)) {
             connection = new Connection(this, dialer.clusterId());
-            dialer.dial(address, failureCount, connection);
+            dialer.dial(address, pinned, failureCount, connection);
         }
     }
 

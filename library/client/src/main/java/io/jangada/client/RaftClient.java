@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.ClientMessage;
+import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Placement;
@@ -13,10 +14,10 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,16 +34,17 @@ public final class RaftClient implements AutoCloseable {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private final IoThreads threads = new IoThreads("raft-client");
-    private final AtomicInteger openCount = new AtomicInteger();
+    private final FairLimit openCalls;
     private final int openCallsMax;
     private final Duration timeout;
     private final Requests requests;
 
     private RaftClient(Builder from) {
         openCallsMax = from.openCallsMax;
+        openCalls = new FairLimit(openCallsMax);
         timeout = from.timeout;
         Dialer dialer = new Dialer(threads, from.clusterId, from.tls,
-                from.attemptTimeout.toNanos());
+                from.attemptTimeout.toNanos(), from.names);
         requests = new Requests(dialer, new Hosts(dialer, from.seeds));
     }
 
@@ -109,12 +111,12 @@ public final class RaftClient implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + checked(within).toNanos();
         CompletableFuture<T> future = new CompletableFuture<>();
         Consumer<CallResult> ended = result -> {
-            openCount.decrementAndGet();
+            openCalls.release(group, 1);
             future.complete(convert.apply(result));
         };
-        if (openCount.incrementAndGet() > openCallsMax) {
-            ended.accept(new CallResult.Refused(Refusal.OVERLOADED,
-                    "the client has reached its limit of " + openCallsMax + " open calls"));
+        if (!openCalls.maybeTake(group, 1)) {
+            future.complete(convert.apply(new CallResult.Refused(Refusal.OVERLOADED,
+                    "the client has reached its limit of " + openCallsMax + " open calls")));
         } else if (!threads
                 .maybeExecute(() -> requests.begin(group, deadlineNanos, factory, ended))) {
             ended.accept(Requests.CLOSED);
@@ -144,6 +146,7 @@ public final class RaftClient implements AutoCloseable {
         private Duration timeout = Duration.ofSeconds(15);
         private Duration attemptTimeout = Duration.ofSeconds(2);
         private int openCallsMax = 16_384;
+        private Dialer.Names names = InetAddress::getAllByName;
 
         private Builder(long clusterId, List<HostPort> seeds) {
             Arguments.within("the number of seeds", seeds.size(), 1, Placement.HOSTS_MAX);
@@ -176,6 +179,12 @@ public final class RaftClient implements AutoCloseable {
         /** The greatest number of calls and reads without a result; by default 16,384. The client refuses further ones at once. */
         public Builder openCallsMax(int value) {
             openCallsMax = Arguments.within("openCallsMax", value, 1, Integer.MAX_VALUE);
+            return this;
+        }
+
+        /** Replaces the system's look-up of names, for tests. */
+        Builder names(Dialer.Names value) {
+            names = value;
             return this;
         }
 

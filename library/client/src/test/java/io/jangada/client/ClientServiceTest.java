@@ -6,6 +6,7 @@ import static io.jangada.client.TestHosts.applied;
 import static io.jangada.client.TestHosts.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.HostAddress;
@@ -24,6 +25,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.ReadResult;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -213,6 +215,39 @@ class ClientServiceTest {
         assertThatThrownBy(
                 () -> other.service().serve(group.node(), group.counter(), query -> query))
                 .hasMessageContaining("another host");
+    }
+
+    @Test
+    void groupThatHasUsedUpALimitHoldsUpNoOther() throws IOException {
+        HostPort address = hosts.open(1, it -> it.openCallsMax(16)).service().address();
+        hosts.begin(1, 1);
+        hosts.begin(2, 1);
+        RaftClient client = hosts.client(address, it -> it.openCallsMax(16));
+        applied(client.call(1, ADD));
+
+        var open = IntStream.range(0, 16)
+                .mapToObj(ignored -> client.read(1, NEVER, Bytes.wrap(new byte[1 << 20]))).toList();
+
+        assertRefused(client.call(1, ADD), Refusal.OVERLOADED, "limit of 16 ");
+        assertThat(applied(client.call(2, ADD))).isOne();
+        assertThat(open).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void clientTriesAllAddressesOfASeedsName() throws IOException {
+        hosts.begin(1, 1);
+        int port = hosts.get(1).service().address().port();
+        InetAddress[] all = {InetAddress.getByAddress(new byte[]{127, 0, 0, 2}),
+            InetAddress.getByAddress(new byte[]{127, 0, 0, 1})};
+        assumeTrue(System.getProperty("os.name").equals("Linux"),
+                "needs a second loopback address, as Linux has");
+        hosts.closing(ClientService
+                .builder(hosts.open(2, it -> it).host(), new HostPort("127.0.0.2", port)).open());
+
+        RaftClient client = hosts.client(new HostPort("hosts.test", port), it -> it
+                .names(name -> name.equals("hosts.test") ? all : InetAddress.getAllByName(name)));
+
+        assertThat(applied(client.call(1, ADD))).isOne();
     }
 
     private RawClient raw() throws IOException {

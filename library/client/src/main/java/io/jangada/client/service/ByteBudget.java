@@ -1,37 +1,34 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.jangada.client.internal.FairLimit;
 
-/**
- * One connection's share of the memory for requests, or for answers: a quarter of what all connections may use. The last message may exceed
- * the limit, so that a long one passes too. Thread-safe: atomic counters.
- */
+/** One connection's share of the memory for requests, or for answers: a quarter of what all connections may use. Thread-safe. */
 final class ByteBudget {
-    private static final long TOTAL_BYTES_MAX = Math.min(64L << 20,
-            Runtime.getRuntime().maxMemory() / 16);
+    static final long TOTAL_BYTES_MAX = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    private final AtomicLong totalBytes;
-    private final AtomicLong ownBytes = new AtomicLong();
+    private final FairLimit total;
+    private final FairLimit own = new FairLimit(TOTAL_BYTES_MAX / 4);
 
-    /** All connections share {@code totalBytes}. */
-    ByteBudget(AtomicLong totalBytes) {
-        this.totalBytes = totalBytes;
+    /** All connections share {@code total}. */
+    ByteBudget(FairLimit total) {
+        this.total = total;
     }
 
-    /** Takes {@code bytes} and returns true, unless the budget is used up. */
-    boolean maybeTake(int bytes) {
-        if (bytes > 0
-                && (totalBytes.get() >= TOTAL_BYTES_MAX || ownBytes.get() >= TOTAL_BYTES_MAX / 4)) {
+    /** Takes {@code bytes} and returns true, unless the group has used up its part. */
+    boolean maybeTake(long group, int bytes) {
+        if (!own.maybeTake(group, bytes)) {
             return false;
         }
-        totalBytes.addAndGet(bytes);
-        ownBytes.addAndGet(bytes);
-        return true;
+        boolean isTaken = total.maybeTake(group, bytes);
+        if (!isTaken) {
+            own.release(group, bytes);
+        }
+        return isTaken;
     }
 
-    void release(int bytes) {
-        totalBytes.addAndGet(-bytes);
-        ownBytes.addAndGet(-bytes);
+    void release(long group, int bytes) {
+        total.release(group, bytes);
+        own.release(group, bytes);
     }
 }

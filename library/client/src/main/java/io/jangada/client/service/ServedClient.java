@@ -3,8 +3,10 @@ package io.jangada.client.service;
 
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.Placement;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // Failed writes reach exceptionCaught.
 final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private static final long HELLO_SECONDS_MAX = 10;
+    private static final Outcome NO_MEMORY = new Outcome.Failed(Failure.REFUSED,
+            "the host's memory for requests is used up");
 
     private enum State {
         NEW, ACCEPTED, CLOSING
@@ -30,6 +34,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private final Channel channel;
     private final ByteBudget requests;
     private final ByteBudget answers;
+    private final FairLimit calls;
     private State state = State.NEW;
     private int openCount;
     private boolean isSignalScheduled;
@@ -41,6 +46,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         this.requests = requests;
         this.answers = answers;
         settings = parts.settings();
+        calls = new FairLimit(settings.openCallsMax());
     }
 
     @Override
@@ -83,22 +89,31 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
 
     private void handleRequest(ClientMessage.Request request) {
         int bytes = request.operation().body().size();
-        if (openCount >= settings.openCallsMax()) {
+        if (!calls.maybeTake(request.group(), 1)) {
             reply(request, new Outcome.Failed(Failure.REFUSED,
-                    "the connection has reached its limit of " + openCount + " open calls"));
-        } else if (!requests.maybeTake(bytes)) {
-            reply(request, new Outcome.Failed(Failure.REFUSED,
-                    "the host's memory for requests is used up"));
+                    "the connection has reached its limit of " + settings.openCallsMax()
+                            + " open calls"));
+        } else if (!requests.maybeTake(request.group(), bytes)) {
+            calls.release(request.group(), 1);
+            reply(request, NO_MEMORY);
         } else {
             openCount++;
             parts.groups().run(request).thenAccept(outcome -> {
                 Outcome admitted = admit(request, outcome);
                 parts.threads().maybeExecute(() -> {
                     openCount--;
-                    requests.release(bytes);
+                    calls.release(request.group(), 1);
+                    requests.release(request.group(), bytes);
                     reply(request, admitted);
                 });
             });
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof LongFrames.Dropped(long id) && state == State.ACCEPTED) {
+            Frames.send(channel, new ClientMessage.Reply(id, Placement.NONE, NO_MEMORY));
         }
     }
 
@@ -109,7 +124,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
             return ServedGroup.undeliverable(request.operation(),
                     "the result has " + bytes + " bytes, more than " + settings.messageBytesMax());
         }
-        return answers.maybeTake(bytes)
+        return answers.maybeTake(request.group(), bytes)
                 ? outcome
                 : new Outcome.Failed(Failure.UNKNOWN, "the host's memory for answers is used up");
     }
@@ -121,13 +136,13 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private void reply(ClientMessage.Request request, Outcome outcome) {
         int bytes = valueBytes(outcome);
         if (!channel.isActive()) {
-            answers.release(bytes);
+            answers.release(request.group(), bytes);
             return;
         }
         Frames.send(channel,
                 new ClientMessage.Reply(request.id(), parts.groups().placement(request, outcome),
                         outcome))
-                .addListener(ignored -> answers.release(bytes));
+                .addListener(ignored -> answers.release(request.group(), bytes));
     }
 
     /** Netty calls this for a part of a frame too, so a client on a slow link hears from the host while it sends. */

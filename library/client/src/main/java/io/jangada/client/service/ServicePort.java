@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
+import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.Frames;
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
@@ -15,9 +16,9 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import java.net.InetSocketAddress;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the connections of clients. Belongs to the service's loop, once it listens. */
@@ -26,11 +27,12 @@ final class ServicePort extends ChannelInitializer<Channel> {
     /** The room in a frame for the fields beside a command or query. */
     private static final int FIELD_BYTES_MAX = 1_024;
     private static final int WRITE_SECONDS_MAX = 60;
+    private static final int READ_SECONDS_MAX = 60;
 
     private final ServiceParts parts;
     private final @Nullable TlsContexts tls;
-    private final AtomicLong requestBytes = new AtomicLong();
-    private final AtomicLong answerBytes = new AtomicLong();
+    private final FairLimit requestBytes = new FairLimit(ByteBudget.TOTAL_BYTES_MAX);
+    private final FairLimit answerBytes = new FairLimit(ByteBudget.TOTAL_BYTES_MAX);
     private int connectionCount;
 
     ServicePort(ServiceParts parts, @Nullable TlsContexts tls) {
@@ -83,9 +85,13 @@ final class ServicePort extends ChannelInitializer<Channel> {
     }
 
     private void serve(Channel channel) {
-        Frames.addTo(channel.pipeline(), parts.settings().messageBytesMax() + FIELD_BYTES_MAX);
+        int frameBytesMax = parts.settings().messageBytesMax() + FIELD_BYTES_MAX;
+        ByteBudget requests = new ByteBudget(requestBytes);
+        channel.pipeline().addLast(new IdleStateHandler(READ_SECONDS_MAX, 0, 0),
+                new LongFrames(requests, frameBytesMax));
+        Frames.addTo(channel.pipeline(), frameBytesMax);
         channel.pipeline().addLast(new WriteTimeoutHandler(WRITE_SECONDS_MAX),
-                new ServedClient(parts, channel, new ByteBudget(requestBytes),
+                new ServedClient(parts, channel, requests,
                         new ByteBudget(answerBytes)));
         channel.config().setAutoRead(true);
     }
