@@ -10,6 +10,7 @@ import io.jangada.raftnode.Command;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -188,11 +190,22 @@ final class RocksCounter implements StagedStateMachine<Long>, AutoCloseable {
 
     @Override
     public synchronized void restoreFiles(AppliedState at, Path directory) throws IOException {
+        Path next = home.resolve("next");
+        deleteDirectory(next);
+        disk.createDirectories(next);
+        for (String name : disk.list(directory)) {
+            // Between two mounts, this copies the file.
+            Path moved = Files.move(directory.resolve(name), next.resolve(name));
+            try (DiskFile file = disk.open(moved)) {
+                file.force();
+            }
+        }
+        disk.syncDirectory(next);
         Path old = home.resolve("old");
         db.close();
         deleteDirectory(old);
         disk.rename(live, old); // After a crash here, recover() finds no state.
-        disk.rename(directory, live);
+        disk.rename(next, live);
         disk.syncDirectory(home);
         deleteDirectory(old);
         try {
