@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadOnlyMode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -262,5 +263,23 @@ class ConsistencyTest {
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("-1");
         assertThatThrownBy(() -> Consistency.within(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void readOfAnAppliedIndexEndsAlthoughTheApplyLoopHangs() throws IOException {
+        Cluster single = Cluster.of(1);
+        RaftNode<Integer> node = single.node(single.awaitLeader());
+        single.stalls.stallApplies(1, true);
+
+        var first = node.read(Consistency.atLeast(1));
+        single.loops.runFor(Duration.ofSeconds(3));
+        var second = node.read(Consistency.atLeast(1));
+
+        assertThat(single.result(first)).isEqualTo(new ReadResult.Refused(DropReason.LAGGING, 1));
+        assertThat(second).isNotDone();
+        assertThat(single.result(second)).isEqualTo(first.join());
+        var third = node.read(Consistency.atLeast(1));
+        single.result(node.stop());
+        assertThat(third).isCompletedWithValue(new ReadResult.Refused(DropReason.STOPPED, 1));
     }
 }

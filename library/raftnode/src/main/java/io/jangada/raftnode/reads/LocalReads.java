@@ -51,7 +51,7 @@ public final class LocalReads implements GroupPart {
 
     private final Group group;
     private final GroupLoop loop;
-    private final ApplyLoop applyLoop;
+    private final QueuedReads queued;
     private final ReadRounds rounds;
     private final EntryApplier<?> applier;
     private final GroupClock clock;
@@ -68,7 +68,7 @@ public final class LocalReads implements GroupPart {
             GroupClock clock) {
         this.group = group;
         this.loop = loop;
-        this.applyLoop = applyLoop;
+        queued = new QueuedReads(loop, applyLoop, group.config().proposalTimeout(), this);
         this.rounds = rounds;
         this.applier = applier;
         this.clock = clock;
@@ -210,7 +210,7 @@ public final class LocalReads implements GroupPart {
         CompletableFuture<?> unusedEnd = permit
                 .whenComplete((ignored, failure) -> waitingCount.decrementAndGet());
         if (applier.index() >= index) {
-            applyLoop.executeAlways(() -> permit(permit));
+            queued.add(permit);
         } else {
             loop.executeAlways(() -> waitFor(index, permit));
         }
@@ -228,7 +228,7 @@ public final class LocalReads implements GroupPart {
     }
 
     /** Runs on the apply loop. */
-    private void permit(CompletableFuture<ReadResult> permit) {
+    void permit(CompletableFuture<ReadResult> permit) {
         if (loop.isStopped()) {
             refuse(permit, DropReason.STOPPED);
         } else if (group.status().isRemoved()) {
@@ -238,7 +238,7 @@ public final class LocalReads implements GroupPart {
         }
     }
 
-    private void refuse(CompletableFuture<ReadResult> permit, DropReason reason) {
+    void refuse(CompletableFuture<ReadResult> permit, DropReason reason) {
         permit.complete(new ReadResult.Refused(reason, group.status().leader()));
     }
 
@@ -276,6 +276,7 @@ public final class LocalReads implements GroupPart {
     @Override
     public void stop() {
         rounds.stop();
+        queued.stop();
         waiting.forEach(one -> refuse(one.permit(), DropReason.STOPPED));
         waiting.clear();
     }

@@ -1,0 +1,84 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.reads;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.loops.ApplyLoop;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Reads whose index is applied, and that only wait for the apply loop. Their deadline needs no ticks, so they wake no group. Thread-safe: a
+ * concurrent queue; the first to complete a read's future decides its result.
+ */
+final class QueuedReads {
+    private record Queued(CompletableFuture<ReadResult> permit, long deadlineNanos) {}
+
+    private final GroupLoop loop;
+    private final ApplyLoop applyLoop;
+    private final long timeoutNanos;
+    private final LocalReads owner;
+    private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isDrainQueued = new AtomicBoolean();
+    private final AtomicBoolean isTimerSet = new AtomicBoolean();
+
+    QueuedReads(GroupLoop loop, ApplyLoop applyLoop, Duration timeout, LocalReads owner) {
+        this.loop = loop;
+        this.applyLoop = applyLoop;
+        this.owner = owner;
+        timeoutNanos = timeout.toNanos();
+    }
+
+    void add(CompletableFuture<ReadResult> permit) {
+        queue.add(new Queued(permit, loop.nanos() + timeoutNanos));
+        if (!isDrainQueued.get() && isDrainQueued.compareAndSet(false, true)) {
+            applyLoop.executeAlways(this::drain);
+        }
+        setTimer();
+    }
+
+    /* Later reads wait for the next task, so that they cannot keep the thread for ever. */
+    private void drain() {
+        isDrainQueued.set(false);
+        for (int left = queue.size(); left > 0; left--) {
+            Queued next = queue.poll();
+            if (next != null) {
+                owner.permit(next.permit());
+            }
+        }
+    }
+
+    private void setTimer() {
+        if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
+            loop.schedule(this::expire, timeoutNanos);
+        }
+    }
+
+    private void expire() {
+        long nowNanos = loop.nanos();
+        for (Queued late = queue.peek(); late != null
+                && late.deadlineNanos() - nowNanos <= 0; late = queue.peek()) {
+            queue.remove(late);
+            owner.refuse(late.permit(), DropReason.LAGGING);
+        }
+        Queued first = queue.peek();
+        if (first != null) {
+            loop.schedule(this::expire, Math.max(0, first.deadlineNanos() - nowNanos));
+            return;
+        }
+        isTimerSet.set(false);
+        if (!queue.isEmpty()) { // A read has come just now, and has found the timer set.
+            setTimer();
+        }
+    }
+
+    void stop() {
+        for (Queued next = queue.poll(); next != null; next = queue.poll()) {
+            owner.refuse(next.permit(), DropReason.STOPPED);
+        }
+    }
+}
