@@ -37,6 +37,11 @@ final class StalledForces implements EventLoops {
         Objects.requireNonNull(named.get("apply-" + Long.toHexString(member))).busy(stalls);
     }
 
+    /** The member's WAL loop runs no tasks from now on. */
+    void stallLog(long member) {
+        Objects.requireNonNull(named.get(WAL + Long.toHexString(member))).busy(true);
+    }
+
     /** Background tasks that arrive from now on begin after {@code delay}. */
     void backgroundBeginsAfter(Duration delay) {
         backgroundDelay = delay;

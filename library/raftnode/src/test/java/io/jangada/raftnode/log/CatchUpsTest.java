@@ -20,12 +20,13 @@ final class CatchUpsTest {
 
     private final VirtualEventLoops loops = new VirtualEventLoops();
     private final Progress progress = new Progress(1, new Inflights(8, 0), false);
+    private boolean isReachable;
 
     private CatchUps catchUps(long catchUpEntries) {
         return new CatchUps(
                 GroupConfig.builder(1, GroupStart.NEW, List.of(new Member(1, List.of())))
                         .catchUpEntries(catchUpEntries).build(),
-                loops.clock(), peer -> false);
+                loops.clock(), peer -> isReachable);
     }
 
     private long cutMax(CatchUps catchUps, long to) {
@@ -63,5 +64,16 @@ final class CatchUpsTest {
 
         assertThat(cutMax(catchUps(5_000), 900)).isEqualTo(60);
         assertThat(cutMax(catchUps(10), 900)).isEqualTo(900);
+    }
+
+    @Test
+    void aMemberThatIsThereMayRestoreUntilTheDiskNeedsTheRoom() {
+        CatchUps catchUps = catchUps(5_000);
+        catchUps.sending(PEER, 100);
+        isReachable = true;
+        loops.runFor(CatchUps.PATIENCE.multipliedBy(20));
+
+        assertThat(cutMax(catchUps, 900)).isEqualTo(100);
+        assertThat(catchUps.cutMax(50, 900, 101, Map.of(PEER, progress))).isEqualTo(900);
     }
 }
