@@ -34,7 +34,7 @@ record Watchdog(EventLoop nodeLoop, StallDetector disk, StallDetector apply, Pee
             peers.ownStalls(now);
             introductions.announce();
         }
-        // A single group holds up only itself, and the same command would hold up the next leader.
+        // A single group holds up only itself. Its ApplyLag decides when it hands over.
         int checks = Math.max(diskChecks, groups.count() > 1 ? applyChecks : 0);
         if (checks > 0 && checks % HAND_OVER_CHECKS == 0) {
             CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers());

@@ -7,7 +7,7 @@ import java.lang.System.Logger;
 public final class Loggers {
     private Loggers() {}
 
-    /** @param name relative to {@code io.jangada.raftnode} */
+    /** The logger {@code name}, relative to {@code io.jangada.raftnode}. */
     public static Logger named(String name) {
         return System.getLogger("io.jangada.raftnode." + name);
     }

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 public final class FieldWriter {
     private ByteBuffer target = ByteBuffer.allocate(64);
 
+    /** A writer without fields. */
+    public FieldWriter() {}
+
     /** Writes the lowest byte of {@code value}. */
     public FieldWriter int8(int value) {
         reserve(1).put((byte) value);
