@@ -59,6 +59,9 @@ public final class Simulation {
         while (next.isPresent()) {
             next = run(next.get(), disasters);
         }
+        if (Operator.takesPart(scenario)) {
+            new Operator(scenario.seed(), trace).run(scenario.span());
+        }
     }
 
     /** Runs {@code cluster} to its end, and returns its successor. */

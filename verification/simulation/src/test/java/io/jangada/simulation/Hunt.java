@@ -73,7 +73,7 @@ final class Hunt {
     private String hunted(PlantedBug bug) {
         long begunNanos = System.nanoTime();
         for (long run = 0; run < seeds; run++) {
-            long seed = bug.needsShards() ? Shards.FIRST_SEED + run * Shards.SEED_STEP : 1 + run;
+            long seed = bug.firstSeed() + run * (bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP);
             Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);
             Scenario scenario = bug.faults().isEmpty() ? chosen : chosen.withFaults(bug.faults());
             if (Simulation.run(scenario) instanceof Verdict.Broken broken) {

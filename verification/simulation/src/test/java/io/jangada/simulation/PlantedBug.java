@@ -19,15 +19,16 @@ import java.util.stream.IntStream;
  *
  * @param what the patch's first line, which says what is broken
  * @param faults the faults with which {@link Hunt} runs every seed; empty if each seed chooses its own
- * @param needsShards whether {@link Hunt} runs only seeds with many groups
+ * @param firstSeed 1 if {@link Hunt} runs all seeds; otherwise the first of those with many groups, or with the operator
  * @param scenario the test that {@link Regressions} runs, as {@code Class.method}; empty if the patch names none
  */
-record PlantedBug(String name, String what, Set<Fault> faults, boolean needsShards, String scenario,
+record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, String scenario,
         List<Change> changes) {
 
     private static final String SUFFIX = ".patch";
     private static final String FAULTS = "Faults: ";
     private static final String MANY_GROUPS = "Groups: many";
+    private static final String OPERATED = "Groups: operated";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -94,6 +95,13 @@ record PlantedBug(String name, String what, Set<Fault> faults, boolean needsShar
         }
         String name = patch.getFileName().toString();
         return new PlantedBug(name.substring(0, name.length() - SUFFIX.length()), lines.getFirst(),
-                faults, lines.contains(MANY_GROUPS), scenario, changes);
+                faults, firstSeed(lines), scenario, changes);
+    }
+
+    private static long firstSeed(List<String> lines) {
+        if (lines.contains(OPERATED)) {
+            return Operator.FIRST_SEED;
+        }
+        return lines.contains(MANY_GROUPS) ? Shards.FIRST_SEED : 1;
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,17 @@ class SimulationTest {
 
         assertThat(isKept(scenario)).contains("server group sleeps")
                 .anyMatch(mark -> mark.endsWith("of a sleeping leader"));
+    }
+
+    @Tag("thorough")
+    @Test
+    void operatorKeepsEveryPromiseAndRepeatsItsRun() {
+        assertThat(LongStream.of(1, 2, 3, 4, 1).map(seed -> {
+            System.out.println("the operator's seed is " + seed);
+            Trace trace = new Trace(() -> 0);
+            new Operator(seed, trace).run(Duration.ofSeconds(30));
+            return trace.hash();
+        }).distinct()).hasSize(4);
     }
 
     private static void areKept(long firstSeed, int count) {
