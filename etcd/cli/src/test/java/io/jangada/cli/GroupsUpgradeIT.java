@@ -1,0 +1,122 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.network.FreePorts;
+import io.jangada.network.Polling;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Hosts of the library with many groups go from the last release to this build and back, one after the other. */
+@Tag("thorough")
+class GroupsUpgradeIT {
+    private static final int HOST_COUNT = 3;
+
+    private final List<String> addresses = new ArrayList<>();
+    private final Map<Integer, Process> hosts = new TreeMap<>();
+    private int wordCount;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    @AfterEach
+    void kill() throws InterruptedException {
+        for (Process host : hosts.values()) {
+            host.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void mixedHostsServeBalanceRepairAndSleep() throws Exception {
+        Release last = Release.last();
+        FreePorts.reserve(HOST_COUNT).forEach(port -> addresses.add("127.0.0.1:" + port));
+        for (int id = 1; id <= HOST_COUNT; id++) {
+            start(id, last);
+        }
+        writeAndSleep();
+
+        for (Release next : List.of(Release.THIS_BUILD, last)) {
+            for (int id = 1; id <= HOST_COUNT; id++) {
+                Process old = requireNonNull(hosts.remove(id));
+                if (id == 2) { // It dies in its sleep, and loses its disk. Hosts of both kinds repair it.
+                    old.destroyForcibly().waitFor();
+                    Files.move(folder.resolve("host2"), folder.resolve("lost before " + next));
+                } else {
+                    old.getOutputStream().close();
+                    assertThat(old.waitFor()).isZero();
+                }
+                write();
+                start(id, next);
+                writeAndSleep();
+            }
+        }
+    }
+
+    private void start(int id, Release release) throws Exception {
+        Path classes = Path.of(
+                GroupsProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        StringBuilder path = new StringBuilder(classes.toString());
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(
+                release.launcher().resolveSibling("../lib"),
+                "{jangada-raft,jangada-wal,jangada-network,netty,jctools}*.jar")) {
+            jars.forEach(jar -> path.append(File.pathSeparator).append(jar));
+        }
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m", "-Xlog:disable",
+                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", path.toString(),
+                        GroupsProgram.class.getName(),
+                        folder.resolve("host" + id).toString(), Integer.toString(id)));
+        command.addAll(addresses);
+        hosts.put(id,
+                new ProcessBuilder(command).redirectError(
+                        ProcessBuilder.Redirect.appendTo(folder.resolve(id + ".log").toFile()))
+                        .start());
+    }
+
+    /** Each host writes a word to each group. */
+    private void write() {
+        for (Process host : hosts.values()) {
+            await(host, "word" + ++wordCount, "applied=true");
+        }
+    }
+
+    private void writeAndSleep() {
+        write();
+        for (Process host : hosts.values()) {
+            await(host, "status", "leaders=" + GroupsProgram.GROUP_COUNT / HOST_COUNT
+                    + " leaderless=0 awake=0 abstaining=0 failed=0 voters=[[1, 2, 3]] words=["
+                    + wordCount + "]");
+        }
+    }
+
+    private static void await(Process host, String line, String answer) {
+        Polling.until(() -> answer + ", not " + ask(host, line), Polling.PATIENCE,
+                () -> ask(host, line).endsWith(answer));
+    }
+
+    private static String ask(Process host, String line) {
+        try {
+            host.outputWriter(StandardCharsets.UTF_8).append(line).append('\n').flush();
+            return requireNonNull(host.inputReader(StandardCharsets.UTF_8).readLine(),
+                    "the host has ended");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
