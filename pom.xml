@@ -106,6 +106,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.1</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>

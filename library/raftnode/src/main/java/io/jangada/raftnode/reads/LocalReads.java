@@ -68,7 +68,8 @@ public final class LocalReads implements GroupPart {
             GroupClock clock) {
         this.group = group;
         this.loop = loop;
-        queued = new QueuedReads(loop, applyLoop, group.config().proposalTimeout(), this);
+        queued = new QueuedReads(loop, applyLoop, group.config().proposalTimeout(), this::permit,
+                this::refuse);
         this.rounds = rounds;
         this.applier = applier;
         this.clock = clock;
@@ -228,7 +229,7 @@ public final class LocalReads implements GroupPart {
     }
 
     /** Runs on the apply loop. */
-    void permit(CompletableFuture<ReadResult> permit) {
+    private void permit(CompletableFuture<ReadResult> permit) {
         if (loop.isStopped()) {
             refuse(permit, DropReason.STOPPED);
         } else if (group.status().isRemoved()) {
@@ -238,7 +239,7 @@ public final class LocalReads implements GroupPart {
         }
     }
 
-    void refuse(CompletableFuture<ReadResult> permit, DropReason reason) {
+    private void refuse(CompletableFuture<ReadResult> permit, DropReason reason) {
         permit.complete(new ReadResult.Refused(reason, group.status().leader()));
     }
 

@@ -10,30 +10,37 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Reads whose index is applied, and that only wait for the apply loop. Their deadline needs no ticks, so they wake no group. Thread-safe: a
  * concurrent queue; the first to complete a read's future decides its result.
  */
-final class QueuedReads {
+public final class QueuedReads {
     private record Queued(CompletableFuture<ReadResult> permit, long deadlineNanos) {}
 
     private final GroupLoop loop;
     private final ApplyLoop applyLoop;
     private final long timeoutNanos;
-    private final LocalReads owner;
+    private final Consumer<CompletableFuture<ReadResult>> ready;
+    private final BiConsumer<CompletableFuture<ReadResult>, DropReason> refused;
     private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainQueued = new AtomicBoolean();
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
-    QueuedReads(GroupLoop loop, ApplyLoop applyLoop, Duration timeout, LocalReads owner) {
+    /** @param ready runs on the apply loop */
+    public QueuedReads(GroupLoop loop, ApplyLoop applyLoop, Duration timeout,
+            Consumer<CompletableFuture<ReadResult>> ready,
+            BiConsumer<CompletableFuture<ReadResult>, DropReason> refused) {
         this.loop = loop;
         this.applyLoop = applyLoop;
-        this.owner = owner;
+        this.ready = ready;
+        this.refused = refused;
         timeoutNanos = timeout.toNanos();
     }
 
-    void add(CompletableFuture<ReadResult> permit) {
+    public void add(CompletableFuture<ReadResult> permit) {
         queue.add(new Queued(permit, loop.nanos() + timeoutNanos));
         if (!isDrainQueued.get() && isDrainQueued.compareAndSet(false, true)) {
             applyLoop.executeAlways(this::drain);
@@ -47,7 +54,7 @@ final class QueuedReads {
         for (int left = queue.size(); left > 0; left--) {
             Queued next = queue.poll();
             if (next != null) {
-                owner.permit(next.permit());
+                ready.accept(next.permit());
             }
         }
     }
@@ -63,7 +70,7 @@ final class QueuedReads {
         for (Queued late = queue.peek(); late != null
                 && late.deadlineNanos() - nowNanos <= 0; late = queue.peek()) {
             queue.remove(late);
-            owner.refuse(late.permit(), DropReason.LAGGING);
+            refused.accept(late.permit(), DropReason.LAGGING);
         }
         Queued first = queue.peek();
         if (first != null) {
@@ -78,7 +85,7 @@ final class QueuedReads {
 
     void stop() {
         for (Queued next = queue.poll(); next != null; next = queue.poll()) {
-            owner.refuse(next.permit(), DropReason.STOPPED);
+            refused.accept(next.permit(), DropReason.STOPPED);
         }
     }
 }

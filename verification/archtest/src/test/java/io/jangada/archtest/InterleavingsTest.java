@@ -1,0 +1,239 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.internal.FairLimit;
+import io.jangada.network.LoopbackHub;
+import io.jangada.network.Network;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.EventLoops;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.group.Fence;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.loops.ApplyPool;
+import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.loops.TickQueue;
+import io.jangada.raftnode.membership.KnownVersions;
+import io.jangada.raftnode.peers.AddressBook;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.peers.Heartbeats;
+import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.reads.QueuedReads;
+import io.jangada.wal.disk.MemoryDisk;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jetbrains.lincheck.Lincheck;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Lincheck runs two threads through the classes that a host's threads share, and switches between them at each shared access. The simulator
+ * has only one thread, so it cannot see these races.
+ */
+@Tag("thorough")
+class InterleavingsTest {
+    private static final int INTERLEAVINGS = 300;
+    private static final GroupConfig CONFIG = GroupConfig
+            .builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build();
+
+    @Test
+    void applyLoopRunsEachTaskOnceAndNoTwoAtATime() {
+        explore(() -> {
+            ApplyLoop loop = applyLoop(2);
+            int[] count = {0};
+            Runnable submit = () -> loop.execute(() -> count[0]++);
+            race(submit, submit);
+            return count[0] == 2;
+        });
+    }
+
+    @Test
+    void noStaleReadStaysInItsQueue() {
+        explore(() -> {
+            AtomicInteger ready = new AtomicInteger();
+            var reads = new QueuedReads(groupLoop(() -> {}), applyLoop(1), Duration.ofSeconds(1),
+                    read -> ready.incrementAndGet(), (read, why) -> {});
+            Runnable read = () -> reads.add(new CompletableFuture<>());
+            race(read, read);
+            return ready.get() == 2;
+        });
+    }
+
+    @Test
+    void groupStopsOnce() {
+        explore(() -> {
+            AtomicInteger stops = new AtomicInteger();
+            GroupLoop loop = groupLoop(stops::incrementAndGet);
+            race(loop::stop, loop::stop);
+            return stops.get() == 1;
+        });
+    }
+
+    @Test
+    void waitForAVersionEndsAlthoughTheGroupStopsMeanwhile() {
+        explore(() -> {
+            GroupLoop loop = groupLoop(() -> {});
+            KnownVersions versions = new KnownVersions(loop, () -> 1);
+            List<CompletableFuture<Boolean>> waits = new ArrayList<>();
+            race(() -> waits.add(versions.await(2)), () -> {
+                loop.stop();
+                versions.stop();
+            });
+            return waits.getFirst().isDone();
+        });
+    }
+
+    @Test
+    void memberThatJoinsFollowsOnlyOneGeneration() {
+        explore(() -> {
+            Peers peers = peers();
+            var heartbeats = new Heartbeats(peers, new InPlace(), new GroupClock(() -> 0), 1,
+                    (peer, group) -> {});
+            Fence fence = new Fence(
+                    new Group(CONFIG, 1, 0, AppliedMembership.of(0, ConfState.EMPTY),
+                            new PeerHealth(1, peers, heartbeats, peer -> true),
+                            (level, event, group) -> Level.TRACE),
+                    0, () -> false);
+            AtomicInteger followed = new AtomicInteger();
+            IntFunction<Runnable> leader = generation -> () -> followed
+                    .addAndGet(fence.incoming(new Message.Heartbeat(2, 1,
+                            Generations.emptyStart(generation).term(), 0, 0)) == null ? 0 : 1);
+            race(leader.apply(1), leader.apply(2));
+            return followed.get() == 1;
+        });
+    }
+
+    @Test
+    void peerThatOneGroupDropsWhileAnotherStartsKeepsItsAddress() {
+        Member peer = Member.of(2, "peer:1");
+        explore(() -> {
+            Peers peers = peers();
+            peers.configure(1, List.of(peer));
+            race(() -> peers.leave(1, 2), () -> peers.configure(2, List.of(peer)));
+            return !peers.isRefused(2) && peers.members().contains(2L)
+                    && peers.book().member(2).equals(peer);
+        });
+    }
+
+    @Test
+    void lastPlaceWithinALimitGoesToOneCaller() {
+        explore(() -> {
+            FairLimit limit = new FairLimit(1);
+            AtomicInteger taken = new AtomicInteger();
+            Runnable take = () -> taken.addAndGet(limit.maybeTake(1, 1) ? 1 : 0);
+            race(take, take);
+            return taken.get() == 1;
+        });
+    }
+
+    private static void explore(BooleanSupplier holds) {
+        assertThat(holds.getAsBoolean()).as("a plain run, which also loads the classes").isTrue();
+        Lincheck.runConcurrentTest(INTERLEAVINGS, () -> {
+            if (!holds.getAsBoolean()) {
+                throw new AssertionError("this interleaving ends in a wrong state");
+            }
+        });
+    }
+
+    private static void race(Runnable one, Runnable other) {
+        Thread thread = new Thread(one);
+        thread.start();
+        other.run();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Peers peers() {
+        Network network = new LoopbackHub().join(1, Runnable::run);
+        return new Peers(
+                1, network, new AddressBook(1, network,
+                        AddressFile.ofHost(new MemoryDisk(), Path.of("/peers")), task -> {}),
+                () -> 0);
+    }
+
+    private static ApplyLoop applyLoop(int threadCount) {
+        return new ApplyPool(new InPlace(), 1, threadCount, () -> 1, failure -> {})
+                .newLoop(() -> false, failure -> {});
+    }
+
+    private static GroupLoop groupLoop(Runnable stopping) {
+        InPlace loop = new InPlace();
+        return new GroupLoop(loop, loop.clock(), new TickQueue(loop, loop.clock(), 0),
+                CONFIG.tick(), new GroupLoop.Driver() {
+                    @Override
+                    public void tick(long nowTick) {}
+
+                    @Override
+                    public void handle(GroupEvent event) {}
+
+                    @Override
+                    public void stopping(@Nullable Throwable failure) {
+                        stopping.run();
+                    }
+                });
+    }
+
+    /** Runs each task on its caller's thread. No time passes. */
+    private static final class InPlace implements EventLoop, EventLoops {
+        @Override
+        public boolean inLoop() {
+            return true;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayNanos) {}
+
+        @Override
+        public void executeAndWait(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public EventLoop loop(String name, Consumer<Throwable> failed) {
+            return this;
+        }
+
+        @Override
+        public Executor background() {
+            return this;
+        }
+
+        @Override
+        public Clock clock() {
+            return () -> 0;
+        }
+    }
+}
