@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the connections and the timers of a client. Immutable. */
-record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls,
-        long attemptTimeoutNanos, Names names) {
+record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long attemptTimeoutNanos,
+        Names names) {
 
     /** The longest result, and room for the addresses beside it. */
     private static final int FRAME_BYTES_MAX = Frames.MESSAGE_BYTES_MAX + (1 << 20);
@@ -41,7 +41,10 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls,
         return threads.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Connects in the background. If the name has several addresses, each further failure leads to the next one, unless one is {@code pinned}. */
+    /**
+     * Connects in the background. If the name has several addresses, each further failure leads to the next one, unless one is
+     * {@code pinned}.
+     */
     void dial(HostPort address, @Nullable InetAddress pinned, int failureCount,
             Connection connection) {
         threads.blocking().execute(() -> {

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** All hosts that a client knows: its seeds, the other addresses of their names, and those that replies have named. Belongs to the client's loop. */
+/**
+ * All hosts that a client knows: its seeds, the other addresses of their names, and those that replies have named. Belongs to the client's
+ * loop.
+ */
 final class Hosts {
     private final Dialer dialer;
     private final Set<HostPort> seeds;
@@ -38,7 +41,9 @@ final class Hosts {
                 .toList();
     }
 
-    /** Records that {@code host} could not serve a request. If it is a seed, its name may lead to further hosts, as a headless service does. */
+    /**
+     * Records that {@code host} could not serve a request. If it is a seed, its name may lead to further hosts, as a headless service does.
+     */
     private void widen(Host host) {
         HostPort seed = host.address();
         Optional<InetAddress> used = host.remote();

@@ -43,8 +43,8 @@ public final class RaftClient implements AutoCloseable {
         openCallsMax = from.openCallsMax;
         openCalls = new FairLimit(openCallsMax);
         timeout = from.timeout;
-        Dialer dialer = new Dialer(threads, from.clusterId, from.tls,
-                from.attemptTimeout.toNanos(), from.names);
+        Dialer dialer = new Dialer(threads, from.clusterId, from.tls, from.attemptTimeout.toNanos(),
+                from.names);
         requests = new Requests(dialer, new Hosts(dialer, from.seeds));
     }
 

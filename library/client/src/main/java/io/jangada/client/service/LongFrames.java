@@ -18,10 +18,11 @@ final class LongFrames extends ByteToMessageDecoder {
     /** Each connection may hold a frame of this size without asking. */
     static final int FREE_BYTES_MAX = 4 << 10;
 
-    /* A request begins with the frame's length and checksum, its tag, its ID and its group. No other message of a client is long. */
+    /* A request begins with the frame's length and checksum, its tag and its ID. No other message of a client is long. */
     private static final int TAG_AT = 2 * Integer.BYTES;
     private static final int ID_AT = TAG_AT + 1;
-    private static final int GROUP_AT = ID_AT + Long.BYTES;
+    /** Incomplete frames count as a group of their own, so that slow links do not use up the part of a real one. */
+    private static final long INCOMPLETE = Long.MIN_VALUE;
 
     /** The event for an intact request that found no memory. */
     record Dropped(long id) {}
@@ -30,7 +31,6 @@ final class LongFrames extends ByteToMessageDecoder {
     private final int frameBytesMax;
     private final CRC32C crc = new CRC32C();
     private long leftBytes;
-    private long group;
     private int takenBytes;
     private int expectedChecksum;
     private @Nullable Dropped dropped;
@@ -63,15 +63,15 @@ final class LongFrames extends ByteToMessageDecoder {
         }
         int at = in.readerIndex();
         long bytes = Integer.BYTES + in.getUnsignedInt(at);
-        if (bytes <= FREE_BYTES_MAX || bytes > frameBytesMax) { // The next handler rejects a frame that is too long.
+        // The next handler rejects a frame that is too long.
+        if (bytes <= Math.max(FREE_BYTES_MAX, in.readableBytes()) || bytes > frameBytesMax) {
             leftBytes = bytes;
             return true;
         }
-        if (!in.isReadable(GROUP_AT + Long.BYTES)) {
+        if (!in.isReadable(ID_AT + Long.BYTES)) {
             return false;
         }
-        group = in.getLong(at + GROUP_AT);
-        if (budget.maybeTake(group, (int) bytes)) {
+        if (budget.maybeTake(INCOMPLETE, (int) bytes)) {
             takenBytes = (int) bytes;
             leftBytes = bytes;
         } else {
@@ -114,7 +114,7 @@ final class LongFrames extends ByteToMessageDecoder {
 
     private void release() {
         if (takenBytes > 0) {
-            budget.release(group, takenBytes);
+            budget.release(INCOMPLETE, takenBytes);
             takenBytes = 0;
         }
     }

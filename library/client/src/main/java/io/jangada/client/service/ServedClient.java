@@ -90,9 +90,10 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private void handleRequest(ClientMessage.Request request) {
         int bytes = request.operation().body().size();
         if (!calls.maybeTake(request.group(), 1)) {
-            reply(request, new Outcome.Failed(Failure.REFUSED,
-                    "the connection has reached its limit of " + settings.openCallsMax()
-                            + " open calls"));
+            reply(request,
+                    new Outcome.Failed(Failure.REFUSED,
+                            "the connection has reached its limit of " + settings.openCallsMax()
+                                    + " open calls"));
         } else if (!requests.maybeTake(request.group(), bytes)) {
             calls.release(request.group(), 1);
             reply(request, NO_MEMORY);

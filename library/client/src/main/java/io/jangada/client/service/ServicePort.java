@@ -91,8 +91,7 @@ final class ServicePort extends ChannelInitializer<Channel> {
                 new LongFrames(requests, frameBytesMax));
         Frames.addTo(channel.pipeline(), frameBytesMax);
         channel.pipeline().addLast(new WriteTimeoutHandler(WRITE_SECONDS_MAX),
-                new ServedClient(parts, channel, requests,
-                        new ByteBudget(answerBytes)));
+                new ServedClient(parts, channel, requests, new ByteBudget(answerBytes)));
         channel.config().setAutoRead(true);
     }
 }

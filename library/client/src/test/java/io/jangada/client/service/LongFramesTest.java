@@ -36,13 +36,11 @@ class LongFramesTest {
 
     @Test
     void incompleteFrameTakesTheMemoryAndOnlyLongFramesAreDropped() {
-        ByteBuf both = Unpooled.wrappedBuffer(frame(2, BYTES), frame(3, 10));
-        while (both.isReadable()) {
-            other.writeInbound(both.readBytes(1));
-        }
+        trickle(Unpooled.wrappedBuffer(frame(2, BYTES), frame(3, 10)));
 
         assertThat(events).containsExactly(new LongFrames.Dropped(2));
         assertThat(other.inboundMessages()).containsExactly(request(3, 10));
+        assertThat(total.maybeTake(7, 10)).as("memory for a complete request").isTrue();
     }
 
     @ParameterizedTest
@@ -54,14 +52,14 @@ class LongFramesTest {
             slow.finishAndReleaseAll();
         }
 
-        other.writeInbound(frame(2, BYTES));
+        trickle(frame(2, BYTES));
 
         assertThat(other.inboundMessages()).containsExactly(request(2, BYTES));
     }
 
     @Test
     void damagedFrameIsNotTakenForADroppedRequest() {
-        assertThatThrownBy(() -> other.writeInbound(frame(2, BYTES).setByte(10, 1)))
+        assertThatThrownBy(() -> trickle(frame(2, BYTES).setByte(10, 1)))
                 .hasMessageContaining("wrong checksum");
         assertThat(events).isEmpty();
     }
@@ -73,6 +71,12 @@ class LongFramesTest {
 
         assertThatThrownBy(slow::checkException).hasMessageContaining("has not come");
         other.checkException();
+    }
+
+    private void trickle(ByteBuf bytes) {
+        while (bytes.isReadable()) {
+            other.writeInbound(bytes.readBytes(1));
+        }
     }
 
     private EmbeddedChannel channel() {
