@@ -78,15 +78,14 @@ class GroupsUpgradeIT {
         }
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m", "-Xlog:disable",
-                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", path.toString(),
-                        GroupsProgram.class.getName(),
+                        "-Xmx256m", "-Xlog:disable", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+                        "-cp", path.toString(), GroupsProgram.class.getName(),
                         folder.resolve("host" + id).toString(), Integer.toString(id)));
         command.addAll(addresses);
-        hosts.put(id,
-                new ProcessBuilder(command).redirectError(
+        hosts.put(id, new ProcessBuilder(command)
+                .redirectError(
                         ProcessBuilder.Redirect.appendTo(folder.resolve(id + ".log").toFile()))
-                        .start());
+                .start());
     }
 
     /** Each host writes a word to each group. */

@@ -87,7 +87,10 @@ public interface Network extends AutoCloseable {
      */
     void removePeer(long peer);
 
-    /** Stops connecting to a peer, and drops its addresses and its queue. The peer may still connect to this member. By default does nothing. */
+    /**
+     * Stops connecting to a peer, and drops its addresses and its queue. The peer may still connect to this member. By default does
+     * nothing.
+     */
     default void forgetPeer(long peer) {}
 
     /** The statistics of each peer, in ascending order of IDs. */

@@ -162,8 +162,8 @@ public final class RaftHost implements AutoCloseable {
      * destroyed. Idempotent.
      *
      * <p>A later start with {@link GroupStart#NEW} begins the next generation: an empty group that ignores the old one's members and
-     * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it. That also
-     * undoes a start with {@code NEW} that only this member has made.
+     * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.
+     * That also undoes a start with {@code NEW} that only this member has made.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed

@@ -280,8 +280,7 @@ public final class RaftHostBuilder {
                 Objects.requireNonNullElse(damagedLog, usual),
                 new HostSettings.Transport(network, listen, peerTls, peerCompression,
                         limits(snapshotBytesPerSecondMax)),
-                version, applyThreads,
-                balancesLeaders, tracing, metrics, chosenLoops, chosenRandom,
+                version, applyThreads, balancesLeaders, tracing, metrics, chosenLoops, chosenRandom,
                 machine -> machine instanceof SessionStateMachine<?> sessions
                         ? sessions.idleMax()
                         : Duration.ZERO);

@@ -162,7 +162,7 @@ public final class RaftNode<R> {
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        return running.get().transfers().request(to);
+        return running.get().leadership().transfers().request(to);
     }
 
     /**

@@ -152,9 +152,7 @@ class DamageCampaignTest {
                 trial.write(trial.random.nextInt(10));
                 trial.restart(damaged);
                 trial.check();
-                trial.cluster.await(
-                        () -> trial.cluster.node(damaged).status().votes(),
-                        "a vote");
+                trial.cluster.await(() -> trial.cluster.node(damaged).status().votes(), "a vote");
                 repaired++;
             } catch (IOException refused) {
                 assertThat(refused).as(what).hasMessageContaining("/member");

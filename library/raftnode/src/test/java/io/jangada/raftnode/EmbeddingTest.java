@@ -35,9 +35,9 @@ class EmbeddingTest {
     @Test
     void threeMembersTalkOverTls(@TempDir Path directory) throws Exception {
         replicate(directory, List.of("a", "b", "c"), 0,
-                host -> host.peerTls(SelfSigned.in(
-                        directory.resolve("tls" + host.prepare().memberId()), List.of("127.0.0.1"),
-                        InstantSource.system())));
+                host -> host
+                        .peerTls(SelfSigned.in(directory.resolve("tls" + host.prepare().memberId()),
+                                List.of("127.0.0.1"), InstantSource.system())));
     }
 
     @Test

@@ -85,8 +85,8 @@ class IntroductionsTest {
     private static Bytes introduction(Run self, Run follows, GroupSet asks,
             Map<Long, EntryId> durable) {
         return new Introduction(
-                new Report(self, follows, Run.NONE, asks, durable, Map.of()),
-                List.of(), 1, GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE)
+                new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,
+                GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE)
                 .encode();
     }
 

@@ -42,8 +42,7 @@ class LazinessTest {
         cluster.loops.runFor(Duration.ofSeconds(1));
         for (long id = 1; id <= 3; id++) {
             GroupInternals group = GroupInternals.of(cluster.node(id));
-            group.mayApplyLate(
-                    command -> !command.equals(Journal.line("urgent")));
+            group.mayApplyLate(command -> !command.equals(Journal.line("urgent")));
             group.lazy(true);
             groups.put(id, group);
         }

@@ -3,6 +3,9 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.Wal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -144,6 +147,24 @@ class LossScopeTest {
         hosts.destroy(1, 1, 2, 3);
         hosts.begin(1, 1, 2, 3);
         hosts.write(1, 1, "again");
+    }
+
+    @Test
+    void listOfManyGroupsComesInParts() throws IOException {
+        long last = PeerMessage.StoredGroups.GROUPS_MAX + 10;
+        for (long group = 2; group <= last; group++) {
+            hosts.node(3, 1).running().host().writer().maybeBegin(group, SnapshotMark.NONE,
+                    new HardState(2, 1, 0));
+        }
+        loseAndRepairFirstGroup(1, Loss.DISK);
+
+        for (long id = 1; id <= 2; id++) {
+            hosts.start(id, Hosts.config(last, GroupStart.NEW, 1, 2, 3));
+            hosts.start(id, Hosts.config(last + 1, GroupStart.NEW, 1, 2, 3));
+        }
+
+        hosts.awaitVote(1, last + 1);
+        assertThat(hosts.node(1, last).status().votes()).isFalse();
     }
 
     private void loseAndRepairFirstGroup(long id, Loss loss) throws IOException {

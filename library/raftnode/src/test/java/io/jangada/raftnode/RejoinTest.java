@@ -79,8 +79,7 @@ class RejoinTest {
     private static void awaitRejoin(Cluster cluster, long id) {
         cluster.await(() -> cluster.node(id).status().confState().learners().contains(id),
                 "member " + id + " is a learner");
-        cluster.await(() -> cluster.node(id).status().votes(),
-                "member " + id + " votes again");
+        cluster.await(() -> cluster.node(id).status().votes(), "member " + id + " votes again");
         assertThat(cluster.node(id).status().confState()).isEqualTo(ConfState
                 .ofVoters(cluster.running.keySet().stream().sorted().toList()));
         awaitEqual(cluster);
@@ -618,8 +617,8 @@ class RejoinTest {
         cluster.await(() -> cluster.node(wiped).status().votes(), "votes again");
 
         cluster.start(late, GroupStart.NEW);
-        assertThat(cluster.loops.runUntil(
-                () -> !cluster.node(wiped).status().votes(), WHILE)).isFalse();
+        assertThat(cluster.loops.runUntil(() -> !cluster.node(wiped).status().votes(), WHILE))
+                .isFalse();
         awaitEqual(cluster);
         cluster.crash(wiped);
         cluster.start(wiped, GroupStart.NEW);
@@ -627,8 +626,8 @@ class RejoinTest {
     }
 
     private static void awaitVoteAtOnce(Cluster cluster, long id) {
-        assertThat(cluster.loops.runUntil(
-                () -> cluster.node(id).status().votes(), Duration.ofMillis(300)))
+        assertThat(cluster.loops.runUntil(() -> cluster.node(id).status().votes(),
+                Duration.ofMillis(300)))
                 .isTrue();
     }
 
@@ -723,8 +722,7 @@ class RejoinTest {
         startOn(cluster, wiped, old);
 
         awaitRejoin(cluster, wiped);
-        assertThat(cluster.loops.runUntil(
-                () -> !cluster.node(wiped).status().votes(),
+        assertThat(cluster.loops.runUntil(() -> !cluster.node(wiped).status().votes(),
                 Duration.ofSeconds(9)))
                 .isFalse();
     }

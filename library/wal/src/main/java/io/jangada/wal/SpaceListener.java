@@ -1,7 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-/** Learns what the groups must do to keep a log within its {@linkplain Wal#limit limit}. {@link Wal#purge} calls it, and repeats open requests. */
+/**
+ * Learns what the groups must do to keep a log within its {@linkplain Wal#limit limit}. {@link Wal#purge} calls it, and repeats open
+ * requests.
+ */
 public interface SpaceListener {
     /** The group should move its mark to {@code index}, for which it may need a snapshot. */
     void release(long group, long index);

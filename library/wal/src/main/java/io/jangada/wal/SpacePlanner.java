@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the log frees space (ADR 15). Segments go only in their order, and a group <em>holds</em> a segment that has its live entries.
+ * Decides how the log frees space (ADR 15). Segments go only in their order, and a group <em>holds</em> a segment that has its live
+ * entries.
  *
  * <ul>
  * <li><b>Delete</b> the oldest segments that no group holds.

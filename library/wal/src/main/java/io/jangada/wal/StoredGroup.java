@@ -87,9 +87,9 @@ public final class StoredGroup {
     }
 
     /**
-    * Gives the log consecutive entries that it already has, for its next copy of this group. It uses them if it cannot read its own. It ignores
-    * those that it has replaced by then.
-    */
+     * Gives the log consecutive entries that it already has, for its next copy of this group. It uses them if it cannot read its own. It
+     * ignores those that it has replaced by then.
+     */
     public synchronized void supply(List<Entry> known) {
         supplied = List.copyOf(known);
     }

@@ -162,11 +162,11 @@ public final class Wal implements Closeable {
     }
 
     /**
-    * Limits the size of the closed segments. They may exceed {@code closedBytesMax} by four segments, and by four times the entries of those
-    * groups that do not do what {@code listener} hears. A later call replaces both values. By default there is no limit.
-    *
-    * @throws IllegalArgumentException if the limit is negative
-    */
+     * Limits the size of the closed segments. They may exceed {@code closedBytesMax} by four segments, and by four times the entries of
+     * those groups that do not do what {@code listener} hears. A later call replaces both values. By default there is no limit.
+     *
+     * @throws IllegalArgumentException if the limit is negative
+     */
     public void limit(long closedBytesMax, SpaceListener listener) {
         if (closedBytesMax < 0) {
             throw new IllegalArgumentException("closedBytesMax is " + closedBytesMax + ", below 0");

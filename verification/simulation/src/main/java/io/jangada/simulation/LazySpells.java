@@ -20,8 +20,7 @@ final class LazySpells {
         if (Chance.of(seed, "laziness").once(3)) {
             GroupInternals group = GroupInternals.of(node);
             group.mayApplyLate(command -> true);
-            next(group, loop,
-                    Chance.of(seed, "laziness of member " + node.status().memberId()));
+            next(group, loop, Chance.of(seed, "laziness of member " + node.status().memberId()));
         }
     }
 

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the library's API at random while faults last, and has the {@link OperatorChecks} made in between. Unlike the {@link Nemesis}, it heals
- * nothing before it checks.
+ * Calls the library's API at random while faults last, and has the {@link OperatorChecks} made in between. Unlike the {@link Nemesis}, it
+ * heals nothing before it checks.
  */
 final class Operator {
     /** The seeds between those with {@link Shards}. */
@@ -63,9 +63,8 @@ final class Operator {
     /** Makes two steps for each second of {@code span}. They take much more virtual time than that. */
     void run(Duration span) {
         List<Step> steps = List.of(this::harm, this::harm, this::repair, this::stopOrStart,
-                this::changeMembers, this::changeMembers, this::changeMembers,
-                this::create, this::close, this::moveToNewAddresses, this::replaceDisk, this::read,
-                this::burst);
+                this::changeMembers, this::changeMembers, this::changeMembers, this::create,
+                this::close, this::moveToNewAddresses, this::replaceDisk, this::read, this::burst);
         try {
             cluster.add(directory);
             cluster.add(new OperatedGroup(FIXED_COUNT, 0, directory.founders, Map.of()));
@@ -239,11 +238,9 @@ final class Operator {
         OperatedGroup group = chance.oneOf(cluster.groups());
         Consistency how = chance.oneOf(List.of(Consistency.LINEARIZABLE, Consistency.atLeast(1),
                 Consistency.within(PAUSE_MAX)));
-        cluster.result(
-                CompletableFuture.allOf(cluster.hosts().stream()
-                        .flatMap(host -> host.node(group).stream()).map(node -> node.read(how))
-                        .toArray(CompletableFuture<?>[]::new)),
-                "a read of " + group + " (" + how + ")");
+        cluster.result(CompletableFuture.allOf(cluster.hosts().stream()
+                .flatMap(host -> host.node(group).stream()).map(node -> node.read(how))
+                .toArray(CompletableFuture<?>[]::new)), "a read of " + group + " (" + how + ")");
     }
 
     /** Writes several times the limit of a log. A leader without a majority gets writes too, which it cannot commit. */

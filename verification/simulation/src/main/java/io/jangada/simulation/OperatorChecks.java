@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The promises that an {@link OperatedCluster} keeps while its faults last. The simulator's own knowledge of the faults decides who is healthy. */
+/**
+ * The promises that an {@link OperatedCluster} keeps while its faults last. The simulator's own knowledge of the faults decides who is
+ * healthy.
+ */
 record OperatorChecks(OperatedCluster cluster) {
     /** A stalled leader hands over after 5 s, and a write that it has taken ends after 7 s. Both may happen again with the next leader. */
     private static final Duration SERVES_WITHIN = Duration.ofSeconds(30);
@@ -105,8 +108,8 @@ record OperatorChecks(OperatedCluster cluster) {
                 .map(host -> "host " + host.id + " is " + host.state() + ", " + host.node(group)
                         .map(RaftNode::status)
                         .map(status -> "leader=%s term=%s applied=%s last=%s votes=%s %s".formatted(
-                                status.leader(), status.term(), status.applied(),
-                                status.last(), status.votes(), status.confState()))
+                                status.leader(), status.term(), status.applied(), status.last(),
+                                status.votes(), status.confState()))
                         .orElse("not running"))
                 .collect(Collectors.joining("; "));
     }

@@ -36,13 +36,11 @@ import java.util.concurrent.CompletableFuture;
  * @param votingGroup the group's recovery
  * @param node changes its configuration, and learns what is applied
  * @param proposer has this member's proposals and changes of membership
- * @param lost ends the proposals that a later term has passed
  * @param <R> the result of a command
  */
 public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, Observers observers,
         GroupStorage storage, Snapshots snapshots, WalWriter writer, VotingGroup votingGroup,
-        Node node,
-        Proposer<R> proposer, LostProposals lost) implements EntryApplier.Listener<R> {
+        Node node, Proposer<R> proposer) implements EntryApplier.Listener<R> {
 
     private static final Logger LOGGER = System.getLogger(ApplyAnswers.class.getName());
     /** About the memory that an entry takes beyond its encoded size. */
@@ -119,7 +117,7 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
             long bytes = 0;
             for (StorageApply apply : applies) {
                 node.step(apply.done());
-                lost.applied(apply.entries().getLast().term());
+                proposer.lost().applied(apply.entries().getLast().term());
                 storage.applied(apply.entries());
                 bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
             }
@@ -131,8 +129,8 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
     @Override
     public void restored(AppliedState at) {
         loop.execute(() -> {
-            lost.unseenTo(at.index());
-            lost.applied(at.last().term());
+            proposer.lost().unseenTo(at.index());
+            proposer.lost().applied(at.last().term());
         });
         observers.tell(one -> one.restored(at));
         observers.tell(one -> one.membershipChanged(at.confState(), Optional.empty()));
@@ -146,7 +144,7 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
 
     @Override
     public void skipped(EntryId id) {
-        loop.execute(() -> lost.unseenTo(id.index()));
+        loop.execute(() -> proposer.lost().unseenTo(id.index()));
         LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + group.id()
                 + " member=" + Long.toHexString(group.memberId()) + " index=" + id.index()
                 + " term=" + id.term());

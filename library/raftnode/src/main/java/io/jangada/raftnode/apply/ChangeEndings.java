@@ -36,8 +36,7 @@ public record ChangeEndings() implements PendingProposals.Endings<MembershipResu
      */
     public record Refusals(Group group, Network network,
             PendingProposals<MembershipResult> changes) {
-        public void refused(ConfChange change,
-                ConfChangeRefusal refusal) {
+        public void refused(ConfChange change, ConfChangeRefusal refusal) {
             ConfChangeEntries.envelope(change).ifPresent(envelope -> refuse(envelope, refusal));
         }
 

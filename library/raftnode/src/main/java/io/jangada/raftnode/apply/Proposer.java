@@ -3,7 +3,9 @@ package io.jangada.raftnode.apply;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.network.Network;
 import io.jangada.raft.DropReason;
+import io.jangada.raft.RawNode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.node.Node;
@@ -17,9 +19,9 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.trace.Instruments;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,8 @@ public final class Proposer<R> implements GroupPart {
     private final long timeoutTicks;
     private final PendingProposals<ProposalResult<R>> commands;
     private final PendingProposals<MembershipResult> changes;
+    private final Forwarded forwarded;
+    private final LostProposals lost;
     /**
      * The thread on which the apply loop completes futures of this group now. Any thread reads it, but only to compare it with itself, so
      * an outdated value does no harm.
@@ -45,19 +49,22 @@ public final class Proposer<R> implements GroupPart {
     /** Whether the callbacks of these futures have made proposals. Apply loop. */
     private boolean hasEnqueued;
 
-    /** @param coreTerm returns the core's term, on the node loop */
-    public Proposer(Group group, GroupLoop loop, Node node, Instruments instruments,
-            RandomGenerator random, LongSupplier coreTerm) {
+    /** @param core is only read, on the node loop */
+    public Proposer(Group group, GroupLoop loop, Node node, RawNode core, Network network,
+            Instruments instruments, RandomGenerator random) {
         this.group = group;
         this.loop = loop;
         this.node = node;
         this.instruments = instruments;
         timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
         int countMax = group.config().limits().pendingProposalsMax();
-        commands = new PendingProposals<>(random.nextLong(), countMax,
-                new ProposalEndings<>(), () -> group.status().leader(), coreTerm);
-        changes = new PendingProposals<>(random.nextLong(), countMax,
-                new ChangeEndings(), () -> group.status().leader(), coreTerm);
+        commands = new PendingProposals<>(random.nextLong(), countMax, new ProposalEndings<>(),
+                () -> group.status().leader(), core::term);
+        changes = new PendingProposals<>(random.nextLong(), countMax, new ChangeEndings(),
+                () -> group.status().leader(), core::term);
+        forwarded = new Forwarded(group.id(), group.memberId(), network, loop, commands, changes);
+        lost = new LostProposals(core, loop::now, group.config().electionTimeoutTicks(),
+                List.of(commands, changes));
     }
 
     /**
@@ -131,6 +138,14 @@ public final class Proposer<R> implements GroupPart {
             hasEnqueued = false;
             node.flush();
         }
+    }
+
+    public Forwarded forwarded() {
+        return forwarded;
+    }
+
+    public LostProposals lost() {
+        return lost;
     }
 
     /** The commands that have no result yet. */

@@ -15,8 +15,7 @@ import java.util.function.LongFunction;
  * @param skipped the entries that the state machine does not get
  */
 public record GossipGroup(VotingGroup voting, Laziness laziness,
-        LongFunction<CompletableFuture<Boolean>> wasRemoved,
-        SkippedEntries skipped) {
+        LongFunction<CompletableFuture<Boolean>> wasRemoved, SkippedEntries skipped) {
 
     long id() {
         return voting.id();

@@ -7,7 +7,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that met a condition at the last update. It spares each introduction a walk over all groups. Thread-safe: a concurrent map. */
+/**
+ * The groups that met a condition at the last update. It spares each introduction a walk over all groups. Thread-safe: a concurrent map.
+ */
 final class GroupFilter {
     private final Predicate<GossipGroup> condition;
     private final Map<Long, GossipGroup> matches = new ConcurrentSkipListMap<>();

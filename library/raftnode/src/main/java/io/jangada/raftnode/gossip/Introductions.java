@@ -76,8 +76,8 @@ public final class Introductions {
      * @param failed stops the host; called if another process runs as this member
      */
     public Introductions(Peers peers, Groups<GossipGroup> groups, PeerRecovery recovery,
-            PeerRemovals removals, EventLoop nodeLoop, Clock clock,
-            int version, Consumer<Throwable> failed) {
+            PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
+            Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
         this.recovery = recovery;
@@ -194,9 +194,10 @@ public final class Introductions {
                 : peers.book().member(self).addresses();
         GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
                 .map(GossipGroup::id).collect(Collectors.toSet()));
-        peers.send(peer, new Introduction(report, addresses, versions.own(), fullDisks,
-                clocks.ownMillis(), skips.ownFor(peer),
-                lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(), true, peers.stalls(self)));
+        peers.send(peer,
+                new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
+                        skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),
+                        true, peers.stalls(self)));
     }
 
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */

@@ -2,9 +2,14 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.Message;
+import io.jangada.raft.node.Node;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.group.Fence;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
@@ -15,11 +20,14 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.LossScope;
+import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.storage.GroupStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +48,7 @@ public final class PeerRecovery {
     private final Peers peers;
     private final Groups<VotingGroup> groups;
     private final PromiseLedger ledger;
+    private final Losses losses;
     private final LossScope scope;
     private final LossCheck check;
     private final PagedReports pages;
@@ -55,9 +64,22 @@ public final class PeerRecovery {
         this.groups = groups;
         this.ledger = ledger;
         this.scope = scope;
+        losses = file;
         check = new LossCheck(file, groups, ledger, clock);
         pages = new PagedReports(peers, file, groups, check, ledger);
         run = file.saved().run();
+    }
+
+    /** Makes the recovery of a group that starts. For the thread that starts it. */
+    public VotingGroup newGroup(Group group, GroupLoop loop, Node node, GroupStorage storage,
+            VotingRight.Start start, Acknowledgements acknowledgements, Rejoin rejoin) {
+        VotingRight right = new VotingRight(start, () -> group.status().membership(), loop::handle,
+                (level, event, id) -> group.level(level, event), losses, check::knowsMissingRun,
+                scope::excludes);
+        Fence fence = new Fence(group, start.log().term(),
+                () -> right.state() == VotingRight.State.LOST_DATA
+                        && Generations.isEmptyStart(node.status().last()));
+        return new VotingGroup(group, loop, fence, storage, right, acknowledgements, rejoin);
     }
 
     /** Counts a start of a group. Any thread. */
@@ -183,10 +205,5 @@ public final class PeerRecovery {
         }
         return group.acknowledgements().counts(message,
                 ledger.lastReport(message.from(), group.id()), group.status().confState());
-    }
-
-    /** See {@link LossCheck#knowsMissingRun}. Any thread. */
-    public boolean knowsMissingRun(long peer) {
-        return check.knowsMissingRun(peer);
     }
 }

@@ -114,8 +114,9 @@ public final class PeerRemovals {
 
     private boolean isOrphan(long peer, FormerGroups.LastMembers last) {
         GossipGroup here = groups.get(last.group());
-        return last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())
-                && heartbeats.row(peer, last.group()).state() != Row.State.FOLLOWS
-                && (here == null || !here.state().members().contains(peer));
+        boolean isAway = here == null || here.state().status().isRemoved()
+                || here.state().status().isStopped();
+        return isAway && last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())
+                && heartbeats.row(peer, last.group()).state() != Row.State.FOLLOWS;
     }
 }

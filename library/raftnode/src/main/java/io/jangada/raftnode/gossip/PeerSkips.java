@@ -69,8 +69,7 @@ final class PeerSkips {
             group.voting().loop().fail(new IllegalStateException("group " + group.id() + ": "
                     + failure.get() + ADVICE));
         } else if (!hadDiffered && group.skipped().differs(peer)) {
-            LOGGER.log(
-                    group.state().level(Level.ERROR, "members skip different entries"),
+            LOGGER.log(group.state().level(Level.ERROR, "members skip different entries"),
                     "members differ in the entries that they skip group="
                             + group.id() + " member=" + Long.toHexString(group.state().memberId())
                             + " peer="

@@ -33,8 +33,7 @@ final class Rivals {
     static void begunWithout(VotingGroup voting, long peer) {
         Group group = voting.group();
         if (voting.storage().durable().equals(Generations.BOOTSTRAP)) {
-            voting.loop().fail(
-                    new AlreadyBegunException(group.memberId(), group.id(), peer));
+            voting.loop().fail(new AlreadyBegunException(group.memberId(), group.id(), peer));
         }
     }
 
@@ -53,8 +52,7 @@ final class Rivals {
                             + " begun it anew. Stop those whose writes are to be given up, empty their"
                             + " directories, start them with GroupStart.JOIN, and let the leader add them"
                             + " group={0,number,#}",
-                    group.id(), Long.toHexString(group.memberId()),
-                    Long.toHexString(leader));
+                    group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader));
         }
     }
 }

@@ -43,10 +43,10 @@ public final class Fence {
     private boolean hasWarned;
 
     /**
-    * For a group that starts with {@code storedTerm} on its disk. If its own term is lower, it may go back.
-    *
-    * @param hasLostAll whether this member has recorded a loss, and its log is that of a new, empty group; thread-safe
-    */
+     * For a group that starts with {@code storedTerm} on its disk. If its own term is lower, it may go back.
+     *
+     * @param hasLostAll whether this member has recorded a loss, and its log is that of a new, empty group; thread-safe
+     */
     public Fence(Group group, long storedTerm, BooleanSupplier hasLostAll) {
         this.group = group;
         this.hasLostAll = hasLostAll;

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a {@link Group} works while disks are full. If the members with room can commit without the others, one of them leads, and the
- * others get no entries: they keep their remaining room for votes. Otherwise the leader refuses commands, and sends its log to all members.
+ * Decides how a {@link Group} works while disks are full. If the members with room can commit without the others, one of them leads, and
+ * the others get no entries: they keep their remaining room for votes. Otherwise the leader refuses commands, and sends its log to all
+ * members.
  */
 final class FullDisks {
     private final long memberId;

@@ -178,9 +178,8 @@ public final class Group {
 
     private GroupStatus currentStatus() {
         return new GroupStatus(term, role, leader, membership, priorities, isRemoved, votes,
-                isLogFull || isStateFull, isBacklogFull,
-                Optional.ofNullable(refusal), lag.isReported() && !isStopped, isAsleep,
-                hasHeardRival, unreadableNanos, isStopped,
+                isLogFull || isStateFull, isBacklogFull, Optional.ofNullable(refusal),
+                lag.isReported() && !isStopped, isAsleep, hasHeardRival, unreadableNanos, isStopped,
                 Optional.ofNullable(failure));
     }
 

@@ -3,6 +3,9 @@ package io.jangada.raftnode.group;
 
 /** A part of a group that has work in progress, such as proposals or reads. The node loop calls these methods. */
 public interface GroupPart {
+    /** Called once, in the first task of the group. */
+    default void start() {}
+
     /** Called at each tick while the group is awake. */
     default void tick(long nowTick) {}
 

@@ -26,10 +26,9 @@ import java.util.function.LongPredicate;
  * @param failure what has stopped the group
  */
 public record GroupStatus(long term, RoleName role, long leader, AppliedMembership membership,
-        Map<Long, Integer> priorities,
-        boolean isRemoved, boolean votes, boolean lacksRoom, boolean isBacklogFull,
-        Optional<DropReason> refusal, boolean lags,
-        boolean isAsleep, boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
+        Map<Long, Integer> priorities, boolean isRemoved, boolean votes, boolean lacksRoom,
+        boolean isBacklogFull, Optional<DropReason> refusal, boolean lags, boolean isAsleep,
+        boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
         Optional<Throwable> failure) {
     public ConfState confState() {
         return membership.confState();

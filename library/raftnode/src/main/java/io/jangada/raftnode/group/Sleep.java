@@ -55,6 +55,7 @@ public final class Sleep implements GroupPart {
         rows = new OwnRows(group, heartbeats);
     }
 
+    @Override
     public void start() {
         if (heartbeats.isOn()) {
             rows.tell(Row.WAITS);
@@ -192,13 +193,17 @@ public final class Sleep implements GroupPart {
     /* Gives the core the ticks that it has slept through since its leader fell silent. Otherwise the election would take a timeout longer. */
     private void countSilence(long leader) {
         noteHeard();
-        long silentNanos = Math.min(heartbeats.silentNanos(leader),
-                loop.nanos() - heardNanos);
+        long silentNanos = Math.min(heartbeats.silentNanos(leader), loop.nanos() - heardNanos);
         long silentTicks = Math.min(silentNanos / group.config().tick().toNanos(),
                 group.config().electionTimeoutTicks() - 1);
         for (; timerTicks < silentTicks && core.leader() == leader; timerTicks++) {
             core.tick();
         }
+    }
+
+    /** Whether the hosts exchange rows. Otherwise the group never sleeps. */
+    public boolean isPossible() {
+        return heartbeats.isOn();
     }
 
     /** The leader that the core knows, or else a peer that says that it leads; 0 if there is none. */

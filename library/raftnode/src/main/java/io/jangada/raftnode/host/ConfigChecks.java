@@ -52,8 +52,7 @@ final class ConfigChecks {
                 .anyMatch(own -> own.port() == address.port()));
         if (!configured.isEmpty() && !bound.isEmpty() && !isReached) {
             LOGGER.log(
-                    levels.of(Level.WARNING,
-                            "the member listens at another port", config.group()),
+                    levels.of(Level.WARNING, "the member listens at another port", config.group()),
                     "member " + Long.toHexString(member)
                             + " listens at " + bound + ", but the other members look for it at "
                             + configured

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 /** Translates the configuration of a group into that of its core. */
 final class CoreConfig {
     /**
-     * The entries on their way to a follower. They may come from the disk, so the log's limit does not bound them. With one more command, they
-     * still fit into the network's queue.
+     * The entries on their way to a follower. They may come from the disk, so the log's limit does not bound them. With one more command,
+     * they still fit into the network's queue.
      */
     private static final long INFLIGHT_BYTES_MAX = Math.min(32L << 20,
             Runtime.getRuntime().maxMemory() / 8);

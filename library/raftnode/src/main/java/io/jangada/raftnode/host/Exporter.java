@@ -99,9 +99,8 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
                 throw refusal("the member has no state yet");
             }
             LogTail tail = LogTail.after(state.at(), entries);
-            file.write(
-                    new ExportFile.Head(clusterId, group.id(), tail),
-                    state, () -> node.status().stopped());
+            file.write(new ExportFile.Head(clusterId, group.id(), tail), state,
+                    () -> node.status().stopped());
             return tail;
         } catch (IOException failed) {
             throw new CompletionException(failed);

@@ -25,10 +25,8 @@ record FailureLog(Group group, StateMachine<?> machine, List<Command> batch) {
         Level level = batch.isEmpty()
                 ? group.level(Level.ERROR, "group stopped by " + failure.getClass().getName())
                 : Level.ERROR;
-        LOGGER.log(level,
-                "group stopped group=" + group.id() + " member="
-                        + Long.toHexString(group.memberId()) + entries() + ", its data is intact",
-                failure);
+        LOGGER.log(level, "group stopped group=" + group.id() + " member="
+                + Long.toHexString(group.memberId()) + entries() + ", its data is intact", failure);
     }
 
     private String entries() {

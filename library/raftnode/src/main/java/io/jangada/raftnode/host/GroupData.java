@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the caller holds its {@linkplain GroupLocks lock}. All methods but {@link #stored} block. Thread-safe: immutable.
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
-        StoredMembers members, PromiseLedger ledger,
-        BooleanSupplier closing) {
+        StoredMembers members, PromiseLedger ledger, BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);
@@ -104,7 +103,8 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         }
     }
 
-    /* Without pre-votes, a member that has begun a generation alone raises its term for ever. If it returns, it recovers before it votes. */
+    /* Without pre-votes, a member that has begun a generation alone raises its term for ever. If it returns, it recovers before it votes.
+     * */
     private HardState promised(StoredGroup stored) {
         EntryId first = stored.mark().id();
         boolean wasAlone = Generations.of(first.term()) > 0

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that have started on a host. One that has stopped stays until it is started again, discarded or destroyed. No other part keeps a
- * list of the groups: each gets a {@link #view}. Thread-safe: a concurrent map, which only {@link LifeCycle} changes.
+ * The groups that have started on a host. One that has stopped stays until it is started again, discarded or destroyed. No other part keeps
+ * a list of the groups: each gets a {@link #view}. Thread-safe: a concurrent map, which only {@link LifeCycle} changes.
  */
 final class GroupRegistry {
     private final Map<Long, RunningNode<?>> groups = new ConcurrentHashMap<>();
@@ -46,7 +46,8 @@ final class GroupRegistry {
     /** For a {@link LeaderDrain}. */
     List<Supplier<CompletableFuture<Void>>> handOvers() {
         return groups.values().stream()
-                .<Supplier<CompletableFuture<Void>>>map(node -> node.handOver()::begin).toList();
+                .<Supplier<CompletableFuture<Void>>>map(node -> node.leadership().handOver()::begin)
+                .toList();
     }
 
     int count() {

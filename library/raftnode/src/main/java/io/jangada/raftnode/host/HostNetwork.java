@@ -40,12 +40,10 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
         TcpOptions options = options(from, background);
         EventLoopGroup loops = NettyLoops.create(1,
                 Interrupts.sharing(new DefaultThreadFactory("network")));
-        TcpRuntime runtime = new TcpRuntime(loops, background, random,
-                InstantSource.system());
+        TcpRuntime runtime = new TcpRuntime(loops, background, random, InstantSource.system());
         return new HostNetwork(
                 new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
-                        from.listen(),
-                        options, from.limits(), runtime),
+                        from.listen(), options, from.limits(), runtime),
                 loops);
     }
 
@@ -55,8 +53,7 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
         PeerTls tls = from.tls();
         return tls == null
                 ? options
-                : options.withTls(TlsContexts.open(tls, background,
-                        InstantSource.system()));
+                : options.withTls(TlsContexts.open(tls, background, InstantSource.system()));
     }
 
     /** Closes the network. Blocks until it delivers no more messages. */

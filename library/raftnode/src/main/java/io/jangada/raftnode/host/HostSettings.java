@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param sessionIdleMax the idle time after which a session of a state machine expires; zero if it has no sessions
  */
 public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
-        Path snapshotDirectory, WalConfig wal, long logDiskBytesMax,
-        DamagedLog damagedLog, Transport transport, int version, int applyThreads,
-        boolean balancesLeaders, boolean tracing, RaftMetrics metrics,
-        EventLoops loops, RandomGenerator random,
+        Path snapshotDirectory, WalConfig wal, long logDiskBytesMax, DamagedLog damagedLog,
+        Transport transport, int version, int applyThreads, boolean balancesLeaders,
+        boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random,
         Function<StateMachine<?>, Duration> sessionIdleMax) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
     public record Transport(@Nullable Network plugged, List<HostPort> listen, @Nullable PeerTls tls,

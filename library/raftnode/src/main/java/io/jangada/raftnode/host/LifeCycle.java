@@ -284,9 +284,9 @@ public final class LifeCycle {
     }
 
     /**
-    * Drops the log of a group that does not run, if an entry cannot be read. No start could use that log, and it would keep all later segments
-    * of the other groups. The snapshots stay, and a file gets the readable entries. Blocks.
-    */
+     * Drops the log of a group that does not run, if an entry cannot be read. No start could use that log, and it would keep all later
+     * segments of the other groups. The snapshots stay, and a file gets the readable entries. Blocks.
+     */
     void dropDamagedLog(long group) {
         try {
             locked(group, () -> {

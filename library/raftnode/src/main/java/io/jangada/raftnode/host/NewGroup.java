@@ -72,9 +72,7 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, WalIdentity host,
         try (StateSnapshot state = machine.snapshot()) {
             write(snapshots.store(), config.group(), first, state);
         }
-        LOGGER.log(
-                levels.of(Level.INFO, "group begins from an export",
-                        config.group()),
+        LOGGER.log(levels.of(Level.INFO, "group begins from an export", config.group()),
                 "group begins from an export group=" + config.group()
                         + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup="
                         + head.group()

@@ -170,8 +170,8 @@ public final class OpenHost {
         introductions = new Introductions(peers, gossip, recovery,
                 new PeerRemovals(peers, gossip, formerGroups, ledger, heartbeats), nodeLoop, clock,
                 from.version(), this::fail);
-        balancer = new LeaderBalancer(peers, groups.view(RunningNode::nextLeader), nodeLoop, clock,
-                from.balancesLeaders());
+        balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership().next()),
+                nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         lifeCycle = new LifeCycle(this, new GroupData(memberId, writer, walLoop, snapshots,
                 storedMembers, ledger, closing::get), wal.isNew() && run.number() > 1);

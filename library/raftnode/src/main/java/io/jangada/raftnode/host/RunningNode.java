@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
-import io.jangada.raft.DroppedRead;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.RawNode;
@@ -36,9 +35,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.apply.Forwarded;
 import io.jangada.raftnode.apply.LazyApplies;
-import io.jangada.raftnode.apply.LostProposals;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.SkippedEntries;
@@ -52,10 +49,7 @@ import io.jangada.raftnode.group.GroupStatus;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.group.Observers;
 import io.jangada.raftnode.group.Sleep;
-import io.jangada.raftnode.leadership.FirstElection;
-import io.jangada.raftnode.leadership.HandOver;
-import io.jangada.raftnode.leadership.NextLeader;
-import io.jangada.raftnode.leadership.Transfers;
+import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.CatchUps;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
@@ -71,9 +65,7 @@ import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
-import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.LocalReads;
-import io.jangada.raftnode.reads.ReadRounds;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingGroup;
@@ -88,13 +80,13 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +99,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunningNode<R> {
     private static final Logger LOGGER = Loggers.named("RaftNode");
-    private static final long READ_RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
     private final OpenHost host;
     private final StateMachine<R> machine;
@@ -123,7 +114,6 @@ public final class RunningNode<R> {
     private final RawNode core;
     private final Node node;
     private final Proposer<R> proposer;
-    private final Forwarded forwarded;
     private final VotingGroup voting;
     private final GossipGroup gossip;
     private final EntryApplier<R> applier;
@@ -131,13 +121,9 @@ public final class RunningNode<R> {
     private final Outbox outbox;
     private final Inbox inbox;
     private final GroupLog log;
-    private final ReadRounds rounds;
     private final LocalReads reads;
     private final Sleep sleep;
-    private final FirstElection firstElection;
-    private final Transfers transfers;
-    private final NextLeader nextLeader;
-    private final HandOver handOver;
+    private final Leadership leadership;
     private final MembershipCalls membership;
     private final KnownVersions versions;
     private final SessionClock sessionClock;
@@ -147,10 +133,10 @@ public final class RunningNode<R> {
     private volatile boolean isOpen;
 
     /**
-    * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
-    *
-    * @param mayGoBack whether this member may join an earlier generation: see {@link Fence}
-    */
+     * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
+     *
+     * @param mayGoBack whether this member may join an earlier generation: see {@link Fence}
+     */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine,
             GroupRecovery.LogWriter marks, boolean mayGoBack) throws IOException {
         this.host = host;
@@ -168,8 +154,8 @@ public final class RunningNode<R> {
         // What the disk has.
         peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);
         snapshots = new Snapshots(config, loop, guarded, peers, host.snapshots, host.snapshotSlots,
-                host.network(), host.nodeLoop,
-                host.settings.loops().background(), host.bursts, random);
+                host.network(), host.nodeLoop, host.settings.loops().background(), host.bursts,
+                random);
         storage = new GroupStorage(snapshots, host.slabs, config.limits().logBytesMax(),
                 host.logMemory, host.scheduler.newFlow());
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
@@ -195,19 +181,11 @@ public final class RunningNode<R> {
                 driver);
 
         // Proposals, and who may vote on them.
-        proposer = new Proposer<>(group, loop, node, host.instruments, random, core::term);
-        forwarded = new Forwarded(id, memberId, host.network(), loop, proposer.commands(),
-                proposer.changes());
-        var lost = new LostProposals(core, loop::now, config.electionTimeoutTicks(),
-                List.of(proposer.commands(), proposer.changes()));
-        var right = new VotingRight(
-                new VotingRight.Start(config, memberId, end, recovered.lastChange(),
-                        random.nextLong()),
-                () -> group.status().membership(), loop::handle, host.bursts, host.memberFile,
-                host.recovery::knowsMissingRun, host.lossScope::excludes);
-        var fence = new Fence(group, end.term(), () -> right.state() == VotingRight.State.LOST_DATA
-                && Generations.isEmptyStart(node.status().last()));
-        voting = new VotingGroup(group, loop, fence, storage, right, acknowledgements,
+        proposer = new Proposer<>(group, loop, node, core, host.network(), host.instruments,
+                random);
+        var start = new VotingRight.Start(config, memberId, end, recovered.lastChange(),
+                random.nextLong());
+        voting = host.recovery.newGroup(group, loop, node, storage, start, acknowledgements,
                 new Rejoin(group, loop, health, node, proposer::propose));
         gossip = new GossipGroup(voting, new Laziness(this::lazinessChanged), this::wasRemoved,
                 new SkippedEntries(config.skippedEntries(), applied.index()));
@@ -218,9 +196,8 @@ public final class RunningNode<R> {
 
         // Applying, sending, saving and reading.
         applier = new EntryApplier<>(guarded, applyLoop, config.limits(), applied.index(),
-                gossip.skipped(),
-                new ApplyAnswers<>(group, loop, applyLoop, observers, storage, snapshots,
-                        host.writer, voting, node, proposer, lost),
+                gossip.skipped(), new ApplyAnswers<>(group, loop, applyLoop, observers, storage,
+                        snapshots, host.writer, voting, node, proposer),
                 timeline);
         applies = new LazyApplies(gossip.laziness(), memberId, applier);
         sleep = new Sleep(group, loop, health, host.heartbeats, core, node);
@@ -228,24 +205,20 @@ public final class RunningNode<R> {
                 snapshots, timeline, health::isLazy,
                 message -> host.recovery.withholds(voting, message));
         inbox = new Inbox(group, loop, peers, snapshots, host.writer, timeline, node, voting,
-                forwarded, lost, applier, sleep);
+                proposer, applier, sleep);
         log = new GroupLog(group, loop, observers, storage, snapshots, host.writer, timeline,
-                new CatchUps(config, host.clock, health::isReachable),
-                node, applier, outbox::respond);
-        rounds = new ReadRounds(node, loop, applier, random.nextLong(),
-                config.limits().pendingReadsMax(), loop.ticksIn(READ_RETRY_NANOS));
-        reads = new LocalReads(group, loop, applyLoop, rounds, applier, host.suspendableClock);
+                new CatchUps(config, host.clock, health::isReachable), node, applier,
+                outbox::respond);
+        reads = new LocalReads(group, loop, applyLoop, node, storage, applier,
+                host.suspendableClock, random.nextLong());
 
         // Leaders and members.
-        firstElection = new FirstElection(config, memberId, health::counts,
-                FirstElection.Core.of(node));
-        transfers = new Transfers(group, loop, node);
-        nextLeader = new NextLeader(group, loop, core, health, transfers);
-        handOver = new HandOver(group, loop, node, nextLeader);
-        membership = new MembershipCalls(group, loop, node, health, proposer, handOver);
+        leadership = new Leadership(group, loop, node, core, health, sleep);
+        membership = new MembershipCalls(group, loop, node, health, proposer,
+                leadership.handOver());
 
-        parts = List.of(sleep, outbox, applies, proposer, reads, nextLeader, transfers, handOver,
-                voting.rejoin(), membership, versions, log);
+        parts = Stream.concat(Stream.of(sleep, outbox, applies, proposer, reads, voting.rejoin(),
+                membership, versions, log), leadership.parts()).toList();
         peers.start(applied.confState(), group.members(), storage.durable().index());
         snapshots.countFrom(applied.index());
         snapshots.attach(log);
@@ -266,10 +239,9 @@ public final class RunningNode<R> {
         observers.add(host.instruments.observer(group.id()));
         voting.votingRight().checkAnswers();
         host.groupBegins();
-        sleep.start();
         loop.start();
         node.start();
-        hurryFirstElection(0);
+        parts.forEach(GroupPart::start);
     }
 
     /** Takes the output of the core and of the group's loop. */
@@ -291,7 +263,7 @@ public final class RunningNode<R> {
 
         @Override
         public void dropped(Message.Propose proposed, DropReason reason) {
-            forwarded.dropped(proposed, reason);
+            proposer.forwarded().dropped(proposed, reason);
         }
 
         @Override
@@ -345,19 +317,20 @@ public final class RunningNode<R> {
         ready.storageApply().ifPresent(apply -> {
             storage.applying(apply.entries());
             applies.submit(apply);
-            membership.advance();
+            membership.advance(); // A change of members may wait for these entries.
         });
         ready.softState().map(GroupEvent.RoleChanged::new).ifPresent(loop::handle);
-        ready.droppedReads().forEach(this::dropped);
+        ready.droppedReads().forEach(reads::dropped);
         ready.readStates().forEach(this::confirmed);
     }
 
     private void perform(GroupEffect effect) {
         switch (effect) {
             case GroupEffect.StepCore(LocalEvent event) -> node.step(event);
-            case GroupEffect.FollowLeader(long leader) -> followLeader(leader);
-            case GroupEffect.GiveUpLeadership(boolean lags) -> handOver.giveUp(lags);
-            case GroupEffect.Rebalance ignored -> host.balancer.changed(nextLeader);
+            case GroupEffect.FollowLeader(long leader) ->
+                parts.forEach(part -> part.leaderChanged(leader));
+            case GroupEffect.GiveUpLeadership(boolean lags) -> leadership.handOver().giveUp(lags);
+            case GroupEffect.Rebalance ignored -> host.balancer.changed(leadership.next());
             case GroupEffect.UpdatePeers update -> updatePeers(update.change(), update.movesAway());
             case GroupEffect.Introduce ignored -> host.introductions.announceChange(group.id());
             case GroupEffect.SendReport ignored -> host.introductions.changed(group.id());
@@ -373,7 +346,6 @@ public final class RunningNode<R> {
         long unusedNow = host.suspendableClock.nanos();
         loop.handle(new GroupEvent.Tick(now, node.status(), log.isOverLimit()));
         parts.forEach(part -> part.tick(now));
-        hurryFirstElection(now);
         host.introductions.touch(group.id());
         sleep.sleepOrTick(host.memberFile.isQueued(group.id()),
                 group.isIdle() && parts.stream().allMatch(GroupPart::isIdle));
@@ -384,26 +356,6 @@ public final class RunningNode<R> {
         loop.handle(new GroupEvent.Stopped(failure));
         ended.complete(null);
         observers.tellStopped();
-    }
-
-    private void hurryFirstElection(long now) {
-        if (group.status().votes()) {
-            if (host.heartbeats.isOn()) {
-                firstElection.skipNoTicks();
-            }
-            firstElection.tick(now, sleep.likelyLeader(), group.status().confState());
-        }
-    }
-
-    /* A short log may come from a backup that only this member has restored, and so contradict the other members' logs. A read discovers
-     * this. It must happen early: later, the leader's log is longer than the commit index of this member, and the leader counts its
-     * acknowledgements. */
-    private void followLeader(long leader) {
-        parts.forEach(part -> part.leaderChanged(leader));
-        long last = storage.lastIndex();
-        if (leader != 0 && last > Generations.BOOTSTRAP.index() && storage.firstIndex() > last) {
-            CompletableFuture<?> unusedEnd = reads.read(Consistency.LINEARIZABLE);
-        }
     }
 
     private void updatePeers(GroupEvent.MembershipChanged change, boolean movesAway) {
@@ -421,17 +373,7 @@ public final class RunningNode<R> {
 
     private void confirmed(ReadState read) {
         timeline.readIndexKnown(read.context(), read.index());
-        rounds.confirmed(read);
-    }
-
-    private void dropped(DroppedRead read) {
-        if (read.reason() == DropReason.ANOTHER_LOG) {
-            loop.fail(new IllegalStateException("member " + Long.toHexString(group.memberId())
-                    + " has committed more of group " + group.id()
-                    + " than its leader: it has the log of another cluster, such as one that was"
-                    + " restored from a backup on this member alone"));
-        }
-        rounds.dropped(read.context());
+        reads.indexKnown(read);
     }
 
     /* The application's thread. */
@@ -479,10 +421,9 @@ public final class RunningNode<R> {
         BasicStatus basic = node.status();
         GroupStatus own = group.status();
         return new RaftStatus(group.memberId(), basic.softState().leader(),
-                basic.hardState().term(), basic.softState().role(),
-                basic.hardState().commit(), applier.index(), basic.last(), log.firstIndex(),
-                own.confState(), proposer.commands().count(),
-                reads.count(), own.votes(), loop.isStopped());
+                basic.hardState().term(), basic.softState().role(), basic.hardState().commit(),
+                applier.index(), basic.last(), log.firstIndex(), own.confState(),
+                proposer.commands().count(), reads.count(), own.votes(), loop.isStopped());
     }
 
     public CompletableFuture<Status> coreStatus() {
@@ -492,10 +433,8 @@ public final class RunningNode<R> {
     /** The group's internal state, even if it has stopped. */
     public CompletableFuture<Inside> inside() {
         Channels channels = node.channels();
-        return CompletableFuture.supplyAsync(
-                () -> new Inspection(timeline, core).inside(channels, log.firstIndex(),
-                        log.durableStateIndex(), log.openCount()),
-                loop.outlivingStop());
+        return CompletableFuture.supplyAsync(() -> new Inspection(timeline, core).inside(channels,
+                log.firstIndex(), log.durableStateIndex(), log.openCount()), loop.outlivingStop());
     }
 
     public void addObserver(RaftObserver observer) {
@@ -540,8 +479,8 @@ public final class RunningNode<R> {
         return reads;
     }
 
-    public Transfers transfers() {
-        return transfers;
+    public Leadership leadership() {
+        return leadership;
     }
 
     public MembershipCalls membership() {
@@ -574,14 +513,6 @@ public final class RunningNode<R> {
 
     Sleep sleep() {
         return sleep;
-    }
-
-    NextLeader nextLeader() {
-        return nextLeader;
-    }
-
-    HandOver handOver() {
-        return handOver;
     }
 
     boolean isOpen() {

@@ -11,6 +11,10 @@ import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -49,11 +53,15 @@ record Salvage(Disk disk, Path file) {
         return hasGaps;
     }
 
-    private static Bytes read(StoredGroup stored, long index) {
+    private static Bytes read(StoredGroup stored, long index) throws IOException {
         try {
             Entry entry = stored.read(index, 1).getFirst();
             return new FieldWriter().entryId(entry.id()).flag(entry.type() != EntryType.NORMAL)
                     .sizedBytes(entry.data()).toBytes();
+        } catch (NoSuchFileException gone) {
+            return Bytes.EMPTY;
+        } catch (FileSystemException | ClosedChannelException | InterruptedIOException notOpened) {
+            throw notOpened; // Too many open files, for example. The entry may be intact.
         } catch (IOException damaged) {
             return Bytes.EMPTY;
         }

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Notices that this host's disk hangs, or that all its apply threads are blocked. After a second it tells the peers, which then give this host
- * no leaders. After five seconds it gives its own leaders away, also the sleeping ones. Belongs to the node loop.
+ * Notices that this host's disk hangs, or that all its apply threads are blocked. After a second it tells the peers, which then give this
+ * host no leaders. After five seconds it gives its own leaders away, also the sleeping ones. Belongs to the node loop.
  */
 record Watchdog(EventLoop nodeLoop, StallDetector disk, StallDetector apply, Peers peers,
         Introductions introductions, GroupRegistry groups) {

@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The one way by which Jangada's other modules reach what the API of a group does not show. Not for applications. Thread-safe; never blocks.
+ * The one way by which Jangada's other modules reach what the API of a group does not show. Not for applications. Thread-safe; never
+ * blocks.
  */
 public final class GroupInternals {
     /** The method is not public, because it would then be API. Code of the same module may still look it up. */

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a host's leaders to better places, by transfers only (Raft thesis 3.10). The host offers some groups to a peer, the peer's
- * {@link IncomingOffers} accepts those that it can lead, and the host transfers them. It has one such {@link TransferBatch} at a time. A peer that is
- * closing, or runs an earlier release, does not answer, and so gets no leaders.
+ * {@link IncomingOffers} accepts those that it can lead, and the host transfers them. It has one such {@link TransferBatch} at a time. A
+ * peer that is closing, or runs an earlier release, does not answer, and so gets no leaders.
  *
  * <p>The transfers come to an end, whatever each member believes about the others' priorities. The peer compares the priority that it gives
- * itself with the one that the leader gives itself. So each transfer either raises the priority of the group's leader, or keeps it and goes to a
- * host with at least two leaders fewer. The second kind lowers the sum of the squares of the hosts' counts.
+ * itself with the one that the leader gives itself. So each transfer either raises the priority of the group's leader, or keeps it and goes
+ * to a host with at least two leaders fewer. The second kind lowers the sum of the squares of the hosts' counts.
  *
  * <p>Once a round, an empty offer asks each {@link TransferTarget} for its count. A host without targets has no timer and sends nothing.
  *
@@ -143,18 +143,16 @@ public final class LeaderBalancer {
     }
 
     private @Nullable TransferBatch offer(TransferTarget target, PlannedTransfer.Reason reason,
-            int wantedCount,
-            long nowNanos) {
+            int wantedCount, long nowNanos) {
         List<PlannedTransfer> transfers = plan.next(target, reason, nowNanos);
         if (transfers.isEmpty()) {
             return null;
         }
         Map<Long, Integer> priorities = new HashMap<>();
-        transfers.forEach(
-                transfer -> priorities.put(transfer.nextLeader().group().id(),
-                        transfer.nextLeader().priority(peers.memberId())));
-        peers.send(target.id(), new LeaderOffer(++offerNumber, plan.leaderCount(),
-                wantedCount, reason == PlannedTransfer.Reason.BALANCE, priorities));
+        transfers.forEach(transfer -> priorities.put(transfer.nextLeader().group().id(),
+                transfer.nextLeader().priority(peers.memberId())));
+        peers.send(target.id(), new LeaderOffer(++offerNumber, plan.leaderCount(), wantedCount,
+                reason == PlannedTransfer.Reason.BALANCE, priorities));
         return new TransferBatch(offerNumber, target, transfers, nowNanos);
     }
 }

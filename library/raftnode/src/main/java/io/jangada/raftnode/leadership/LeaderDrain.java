@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs the {@link HandOver}s of a host that closes or stalls, a limited number at a time. Each takes an election. Thousands at once would wait for
- * each other, and all those groups would refuse proposals meanwhile. Belongs to the node loop.
+ * Runs the {@link HandOver}s of a host that closes or stalls, a limited number at a time. Each takes an election. Thousands at once would
+ * wait for each other, and all those groups would refuse proposals meanwhile. Belongs to the node loop.
  */
 public final class LeaderDrain {
     private static final int OPEN_MAX = 256;

@@ -79,8 +79,7 @@ final class Compaction {
         long bytesMax = storage.bytesMax();
         long toMax = Math.min(at.index(), node.status().applied());
         durable = at;
-        wanted = Math.min(toMax, Math.max(forced, Math.max(
-                toMax - group.config().catchUpEntries(),
+        wanted = Math.min(toMax, Math.max(forced, Math.max(toMax - group.config().catchUpEntries(),
                 storage.indexBefore(bytesMax / 2))));
         storage.unloadTo(wanted);
         appliedBytes = wanted == toMax
@@ -90,8 +89,8 @@ final class Compaction {
     }
 
     /**
-     * Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. This member makes one only if
-     * its last one does not cover them.
+     * Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. This member makes one only
+     * if its last one does not cover them.
      */
     void force(long index) {
         long applied = node.status().applied();
@@ -128,8 +127,8 @@ final class Compaction {
         }
         if (to > from) {
             try {
-                cut.accept(new SnapshotMark(new EntryId(storage.term(to), to),
-                        durable.confState()));
+                cut.accept(
+                        new SnapshotMark(new EntryId(storage.term(to), to), durable.confState()));
             } catch (CompactedException | UnavailableException e) {
                 throw new IllegalStateException("an applied entry is missing in the log: " + to, e);
             }

@@ -68,8 +68,7 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     /** @param responses sends the messages that have waited for the disk */
     public GroupLog(Group group, GroupLoop loop, Observers observers, GroupStorage storage,
             Snapshots snapshots, WalWriter writer, Timeline timeline, CatchUps catchUps, Node node,
-            EntryApplier<?> applier,
-            Consumer<Message> responses) {
+            EntryApplier<?> applier, Consumer<Message> responses) {
         this.responses = responses;
         this.group = group;
         this.loop = loop;

@@ -266,9 +266,7 @@ public final class GroupRecovery {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: restore all of its directories from one backup");
         }
-        LOGGER.log(
-                host.levels().of(Level.ERROR, "log and state do not match",
-                        config.group()),
+        LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one");
         host.losses().add(config.group());
         if (held.index() > 0) {

@@ -25,14 +25,19 @@ public final class TickQueue implements Executor {
     private final ArrayDeque<Runnable> due = new ArrayDeque<>();
     private boolean isScheduled;
 
-    /** @param phaseNanos shifts the grid of ticks. Hosts that share a clock would otherwise campaign at the same instant, and split their votes */
+    /**
+     * @param phaseNanos shifts the grid of ticks. Hosts that share a clock would otherwise campaign at the same instant, and split their
+     *     votes
+     */
     public TickQueue(EventLoop loop, Clock clock, long phaseNanos) {
         this.loop = loop;
         this.clock = clock;
         this.phaseNanos = phaseNanos;
     }
 
-    /** The time to the first tick of a group that wakes. On one grid, the groups of a host tick together, and their messages share packets. */
+    /**
+     * The time to the first tick of a group that wakes. On one grid, the groups of a host tick together, and their messages share packets.
+     */
     public long nanosToGrid(long nowNanos, long tickNanos) {
         return tickNanos - Math.floorMod(nowNanos + phaseNanos, tickNanos);
     }

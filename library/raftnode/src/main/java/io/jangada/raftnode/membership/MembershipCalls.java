@@ -24,7 +24,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the calls of {@code Membership}, one at a time, and makes their steps. Thread-safe: the call in progress belongs to the node loop. */
+/**
+ * Runs the calls of {@code Membership}, one at a time, and makes their steps. Thread-safe: the call in progress belongs to the node loop.
+ */
 public final class MembershipCalls implements GroupPart {
     private static final ChangeResult STOPPED = new ChangeResult.Refused(ChangeRefusal.STOPPED, 0,
             DropReason.STOPPED.name());

@@ -57,8 +57,9 @@ public final class MembershipSteps {
     }
 
     /**
-     * Waits until a majority of the current voters and a majority of the future voters are active. A member may have failed a moment ago, and
-     * an idle host does not notice that its disk hangs. So a member counts only once it has stored an entry that is newer than this step.
+     * Waits until a majority of the current voters and a majority of the future voters are active. A member may have failed a moment ago,
+     * and an idle host does not notice that its disk hangs. So a member counts only once it has stored an entry that is newer than this
+     * step.
      */
     static final class QuorumKept implements Step {
         private final UnaryOperator<IdSet> votersToCome;
@@ -90,7 +91,10 @@ public final class MembershipSteps {
             if (active(view, now) > now.size() / 2 && active(view, then) > then.size() / 2) {
                 return NEXT;
             }
-            return view.nowTick() < lastTick
+            // Active members may only be busy.
+            boolean areActive = then.toList().stream().filter(view::isActive).count() > then.size()
+                    / 2;
+            return view.nowTick() < lastTick + (areActive ? 2 * patienceTicks : 0)
                     ? WAIT
                     : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view, "too few active voters: "
                             + active(view, then) + " of the future voters "

@@ -14,6 +14,7 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.Forwarded;
 import io.jangada.raftnode.apply.LostProposals;
+import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.Sleep;
@@ -51,9 +52,7 @@ public final class Inbox {
 
     public Inbox(Group group, GroupLoop loop, GroupPeers peers, Snapshots snapshots,
             WalWriter writer, Timeline timeline, Node node, VotingGroup votingGroup,
-            Forwarded forwarded,
-            LostProposals lost,
-            EntryApplier<?> applier, Sleep sleep) {
+            Proposer<?> proposer, EntryApplier<?> applier, Sleep sleep) {
         this.group = group;
         this.loop = loop;
         this.peers = peers;
@@ -62,8 +61,8 @@ public final class Inbox {
         this.timeline = timeline;
         this.node = node;
         this.votingGroup = votingGroup;
-        this.forwarded = forwarded;
-        this.lost = lost;
+        this.forwarded = proposer.forwarded();
+        this.lost = proposer.lost();
         this.applier = applier;
         this.sleep = sleep;
     }

@@ -82,8 +82,10 @@ public final class FormerGroups {
     private synchronized Bytes encode() {
         isUnsaved = false;
         FieldWriter out = new FieldWriter().int32(VERSION).int64(memberId);
-        return out.list(groups.values(),
-                last -> out.int64(last.group()).entryId(last.at()).set(last.members(), out::int64))
+        return out
+                .list(groups.values(),
+                        last -> out.int64(last.group()).entryId(last.at()).set(last.members(),
+                                out::int64))
                 .toBytes();
     }
 }

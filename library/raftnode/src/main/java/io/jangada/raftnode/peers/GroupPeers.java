@@ -11,8 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes the members of one group to the {@link Peers}, their addresses to the {@link AddressBook}, and both to the group's file. Belongs to
- * the node loop, unless a method says otherwise.
+ * Passes the members of one group to the {@link Peers}, their addresses to the {@link AddressBook}, and both to the group's file. Belongs
+ * to the node loop, unless a method says otherwise.
  */
 public final class GroupPeers {
     private final long group;
@@ -48,6 +48,7 @@ public final class GroupPeers {
         storedCommit = commit;
         List<Member> written = file.read();
         hasOldAttachment = !written.isEmpty() && file.isOfOnlyVoter();
+        written.forEach(one -> peers.add(one.id())); // The book keeps them while the group applies its log.
         peers.book().recall(written);
         peers.start(group, members);
         recordVoters();

@@ -153,7 +153,6 @@ final class HeartbeatExchange {
             intervalsToRepeat = REPEAT_INTERVALS;
         }
         boolean isStalled = isSilent() && !own.isConfirmed();
-        out.accept(
-                new HostHeartbeat(intervalNanos, isStalled, copy.position(), changes));
+        out.accept(new HostHeartbeat(intervalNanos, isStalled, copy.position(), changes));
     }
 }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which groups run on which peers, and who leads them. One {@link HeartbeatExchange} with each peer stands for all groups that the
- * two hosts share, so idle groups can sleep (ADR 24).
+ * Finds out which groups run on which peers, and who leads them. One {@link HeartbeatExchange} with each peer stands for all groups that
+ * the two hosts share, so idle groups can sleep (ADR 24).
  *
  * <p>A host with one group would gain nothing. So it takes part only once it has a second group, or gets a peer's heartbeat.
  *
@@ -137,8 +137,7 @@ public final class Heartbeats {
         long intervalNanos = exchange == null ? 0 : exchange.intervalNanos();
         if (exchange == null) {
             exchange = new HeartbeatExchange(nodeLoop, heartbeat -> peers.send(id, heartbeat),
-                    new SentRows(() -> ++lastTableId),
-                    group -> listener.rowChanged(id, group));
+                    new SentRows(() -> ++lastTableId), group -> listener.rowChanged(id, group));
             peer.heartbeats = exchange;
         }
         change.accept(exchange);

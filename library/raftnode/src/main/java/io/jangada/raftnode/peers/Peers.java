@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of a host's peers: the members of its groups, and strangers. A <em>stranger</em> has introduced itself, but is in no group as far
- * as this host knows. It may be a leader that was added while this host was down. (etcd's transport has "remotes" for that reason.) The
+ * The table of a host's peers: the members of its groups, and strangers. A <em>stranger</em> has introduced itself, but is in no group as
+ * far as this host knows. It may be a leader that was added while this host was down. (etcd's transport has "remotes" for that reason.) The
  * host forgets a peer that is in no group, and has been unreachable for 30 s.
  *
  * <p>On a host with one group, the network refuses a peer that has left the group, and so tells it of its removal. A <em>shared</em> host,

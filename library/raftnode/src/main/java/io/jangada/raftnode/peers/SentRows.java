@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The rows that this host tells one peer. Each change has a version. The peer confirms the version of its {@link ReceivedRows}, and gets the
- * changes after that. So messages may be lost, repeated or reordered. Belongs to the node loop.
+ * The rows that this host tells one peer. Each change has a version. The peer confirms the version of its {@link ReceivedRows}, and gets
+ * the changes after that. So messages may be lost, repeated or reordered. Belongs to the node loop.
  */
 final class SentRows {
     /** The table starts over once it has this many more rows of absent groups than of running ones. */

@@ -2,6 +2,10 @@
 package io.jangada.raftnode.reads;
 
 import io.jangada.raft.DropReason;
+import io.jangada.raft.DroppedRead;
+import io.jangada.raft.ReadState;
+import io.jangada.raft.node.Node;
+import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.ReadResult;
@@ -13,6 +17,7 @@ import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.protocol.internal.Generations;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reads of a group on this member, for each {@link Consistency}. The apply loop permits a
- * read and runs its query, or the read is refused. Thread-safe, except {@link #tick} and
- * {@link #stop}, which belong to the node loop.
+ * read and runs its query, or the read is refused. Thread-safe, except the methods of a {@link GroupPart}, which belong to the node loop.
  *
  * <p>Tasks go to the host's loops, not to the group's guarded ones: those drop tasks when the group
  * stops, and a read would never end.
  */
 public final class LocalReads implements GroupPart {
     private static final long ANY = Long.MAX_VALUE;
+    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
     /** A read that waits until an entry is applied. */
     private record Waiting(LocalReads owner, CompletableFuture<ReadResult> permit,
@@ -52,6 +57,7 @@ public final class LocalReads implements GroupPart {
     private final Group group;
     private final GroupLoop loop;
     private final QueuedReads queued;
+    private final Storage storage;
     private final ReadRounds rounds;
     private final EntryApplier<?> applier;
     private final GroupClock clock;
@@ -63,14 +69,16 @@ public final class LocalReads implements GroupPart {
     /** When the newest confirmed read began. Written by the apply loop, read by any thread. */
     private volatile @Nullable Moment confirmed;
 
-    public LocalReads(Group group, GroupLoop loop, ApplyLoop applyLoop, ReadRounds rounds,
-            EntryApplier<?> applier,
-            GroupClock clock) {
+    /** @param run a random number for this start of the group */
+    public LocalReads(Group group, GroupLoop loop, ApplyLoop applyLoop, Node node, Storage storage,
+            EntryApplier<?> applier, GroupClock clock, long run) {
         this.group = group;
         this.loop = loop;
         queued = new QueuedReads(loop, applyLoop, group.config().proposalTimeout(), this::permit,
                 this::refuse);
-        this.rounds = rounds;
+        this.storage = storage;
+        rounds = new ReadRounds(node, loop, applier, run, group.config().limits().pendingReadsMax(),
+                loop.ticksIn(RETRY_NANOS));
         this.applier = applier;
         this.clock = clock;
         timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
@@ -270,7 +278,34 @@ public final class LocalReads implements GroupPart {
     public void leaderChanged(long leader) {
         if (leader != 0) {
             rounds.leaderKnown();
+            compareLogs();
         }
+    }
+
+    /* A short log may come from a backup that only this member has restored, and so contradict the other members' logs. A read discovers
+     * this. It must happen early: later, the leader's log is longer than the commit index of this member, and the leader counts its
+     * acknowledgements. */
+    private void compareLogs() {
+        long last = storage.lastIndex();
+        if (last > Generations.BOOTSTRAP.index() && storage.firstIndex() > last) {
+            CompletableFuture<?> unusedEnd = read(Consistency.LINEARIZABLE);
+        }
+    }
+
+    /** Takes the index that a quorum has confirmed. Node loop. */
+    public void indexKnown(ReadState read) {
+        rounds.confirmed(read);
+    }
+
+    /** Records that the core has dropped a request. Node loop. */
+    public void dropped(DroppedRead read) {
+        if (read.reason() == DropReason.ANOTHER_LOG) {
+            loop.fail(new IllegalStateException("member " + Long.toHexString(group.memberId())
+                    + " has committed more of group " + group.id()
+                    + " than its leader: it has the log of another cluster, such as one that was"
+                    + " restored from a backup on this member alone"));
+        }
+        rounds.dropped(read.context());
     }
 
     /** Refuses all reads, because the group stops. */

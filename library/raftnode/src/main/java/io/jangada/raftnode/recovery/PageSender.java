@@ -91,8 +91,7 @@ final class PageSender {
         }
         Report report = check.pagedReport(peer).with(open.reports());
         follows = report.follows();
-        peers.send(peer,
-                new ReportPage(number, first, open.hasMore(), report, open.gone()));
+        peers.send(peer, new ReportPage(number, first, open.hasMore(), report, open.gone()));
     }
 
     private Open nextPage() {

@@ -57,8 +57,8 @@ public final class PagedReports {
     /** By peer, the groups about which it reports, although it is no member. */
     private final Map<Long, Set<Long>> outside = new HashMap<>();
 
-    public PagedReports(Peers table, MemberFile file, Groups<VotingGroup> groups,
-            LossCheck check, PromiseLedger ledger) {
+    public PagedReports(Peers table, MemberFile file, Groups<VotingGroup> groups, LossCheck check,
+            PromiseLedger ledger) {
         this.table = table;
         this.file = file;
         this.groups = groups;
@@ -182,8 +182,7 @@ public final class PagedReports {
     }
 
     private PageSender sender(long peer) {
-        return senders.computeIfAbsent(peer,
-                ignored -> new PageSender(peer, table, check));
+        return senders.computeIfAbsent(peer, ignored -> new PageSender(peer, table, check));
     }
 
     private Set<Long> outside(long peer) {

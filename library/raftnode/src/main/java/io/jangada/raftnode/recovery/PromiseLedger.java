@@ -63,8 +63,8 @@ public final class PromiseLedger {
         file.saved().logs.forEach((peer, logs) -> {
             Map<Long, EntryId> all = new HashMap<>(more.getOrDefault(peer, Map.of()));
             all.putAll(logs.durable());
-            peers.put(peer, new PeerReports(peer, groups::stream,
-                    new MemberRecord.Logs(logs.run(), all)));
+            peers.put(peer,
+                    new PeerReports(peer, groups::stream, new MemberRecord.Logs(logs.run(), all)));
         });
     }
 
@@ -75,9 +75,8 @@ public final class PromiseLedger {
     }
 
     PeerReports of(long peer) {
-        return peers.computeIfAbsent(peer,
-                ignored -> new PeerReports(peer, groups::stream,
-                        new MemberRecord.Logs(Run.NONE, Map.of())));
+        return peers.computeIfAbsent(peer, ignored -> new PeerReports(peer, groups::stream,
+                new MemberRecord.Logs(Run.NONE, Map.of())));
     }
 
     /** The peers that report about {@code group}. */

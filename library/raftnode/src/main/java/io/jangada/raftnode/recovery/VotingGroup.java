@@ -20,8 +20,7 @@ import java.util.Set;
  * @param rejoin repairs peers while this member leads
  */
 public record VotingGroup(Group group, GroupLoop loop, Fence fence, GroupStorage storage,
-        VotingRight votingRight,
-        Acknowledgements acknowledgements, Rejoin rejoin) {
+        VotingRight votingRight, Acknowledgements acknowledgements, Rejoin rejoin) {
 
     public long id() {
         return group.id();
@@ -69,7 +68,6 @@ public record VotingGroup(Group group, GroupLoop loop, Fence fence, GroupStorage
 
     /** Called after {@code change} is applied. If it ends this member's recovery, this member votes again. Any thread. */
     public void afterChange(ConfChange change) {
-        Rejoin.token(change).ifPresent(
-                token -> loop.execute(() -> votingRight.promoted(token)));
+        Rejoin.token(change).ifPresent(token -> loop.execute(() -> votingRight.promoted(token)));
     }
 }

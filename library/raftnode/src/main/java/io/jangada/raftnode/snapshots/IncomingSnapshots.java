@@ -42,8 +42,7 @@ final class IncomingSnapshots {
     private volatile boolean isStopped;
 
     IncomingSnapshots(long group, Executor loop, Supplier<Snapshots.Owner> owner,
-            SnapshotStore store,
-            @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
+            SnapshotStore store, @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
         this.group = group;
         this.owner = owner;
         this.sets = sets;

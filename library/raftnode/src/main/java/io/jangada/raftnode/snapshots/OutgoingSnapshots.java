@@ -155,8 +155,8 @@ final class OutgoingSnapshots {
                     group, Long.toHexString(message.to()), snapshot.at().index(), snapshot.bytes());
             network.sendSnapshot(group, message, source, delivered);
         } catch (IOException e) {
-            LOGGER.log(levels.of(Level.WARNING, "snapshot not sent", group),
-                    "snapshot not sent", e);
+            LOGGER.log(levels.of(Level.WARNING, "snapshot not sent", group), "snapshot not sent",
+                    e);
             loop.execute(() -> forget(snapshot));
             delivered.accept(false);
         }

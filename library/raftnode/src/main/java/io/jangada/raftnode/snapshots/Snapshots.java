@@ -135,9 +135,8 @@ public final class Snapshots implements SnapshotSource {
      * @throws IllegalArgumentException if the state machine has file snapshots, but no storage
      */
     public Snapshots(GroupConfig config, GroupLoop loop, StateMachine<?> machine, GroupPeers peers,
-            SnapshotDirectory directory, SnapshotSlots slots,
-            Network network, EventLoop nodeLoop, Executor background, LogLevels levels,
-            RandomGenerator random) {
+            SnapshotDirectory directory, SnapshotSlots slots, Network network, EventLoop nodeLoop,
+            Executor background, LogLevels levels, RandomGenerator random) {
         group = config.group();
         snapshotCount = config.snapshotCount();
         this.levels = levels;
@@ -262,7 +261,9 @@ public final class Snapshots implements SnapshotSource {
         makeDurable();
     }
 
-    /** Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress. */
+    /**
+     * Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress.
+     */
     public boolean makeDurable() {
         if (busy) {
             return false;

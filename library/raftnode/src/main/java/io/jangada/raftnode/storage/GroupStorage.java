@@ -52,8 +52,8 @@ public final class GroupStorage implements Storage {
      * @param slabs belongs to the node loop
      * @param bytesMax the size of the committed entries in memory, unless {@code hostMemory} allows less
      */
-    public GroupStorage(SnapshotSource source, SlabPool slabs, long bytesMax,
-            LogMemory hostMemory, FairScheduler.Flow flow) {
+    public GroupStorage(SnapshotSource source, SlabPool slabs, long bytesMax, LogMemory hostMemory,
+            FairScheduler.Flow flow) {
         memory = new MemoryStorage(source, slabs);
         pages = new Pages(flow::mayRead);
         ownBytesMax = bytesMax;

@@ -95,11 +95,11 @@ public final class WalWriter {
     private volatile boolean hasGroups;
 
     /**
-    * Takes {@code wal} over.
-    *
-    * @param closedBytesMax the size of the closed segments above which groups must give up old entries
-    * @param damaged gets a group whose unreadable entries keep the log above that size; it must not block
-    */
+     * Takes {@code wal} over.
+     *
+     * @param closedBytesMax the size of the closed segments above which groups must give up old entries
+     * @param damaged gets a group whose unreadable entries keep the log above that size; it must not block
+     */
     public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax,
             LongConsumer damaged) {
         this.closedBytesMax = closedBytesMax;

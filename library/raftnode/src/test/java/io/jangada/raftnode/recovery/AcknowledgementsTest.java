@@ -60,14 +60,12 @@ class AcknowledgementsTest {
 
     @Test
     void learnersAcknowledgementsCountBeforeAndAfterItsPromotion() {
-        conf = new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(),
-                false);
+        conf = new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(), false);
         assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isTrue();
         acknowledgements.promoted(2, TOKEN);
         conf = ConfState.ofVoters(List.of(1L, 2L, 3L));
         assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN), conf)).isTrue();
-        assertThat(acknowledgements.counts(ack(2, 5, 91),
-                lost(TOKEN + 1), conf)).isFalse();
+        assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN + 1), conf)).isFalse();
     }
 
     @Test

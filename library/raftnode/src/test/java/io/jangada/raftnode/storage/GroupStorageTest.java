@@ -32,8 +32,9 @@ final class GroupStorageTest {
     private final FairScheduler turns = new FairScheduler(nodeLoop, loops.background(),
             peer -> false);
     private final LogMemory memory = new LogMemory(HOST_BYTES, () -> GROUPS);
-    private final List<GroupStorage> logs = Stream.generate(() -> new GroupStorage(
-            () -> Snapshot.EMPTY, new SlabPool(0), 64 << 20, memory, turns.newFlow()))
+    private final List<GroupStorage> logs = Stream
+            .generate(() -> new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0), 64 << 20,
+                    memory, turns.newFlow()))
             .limit(GROUPS).toList();
     /** The groups whose entry the apply loop has got, in order. */
     private final List<GroupStorage> applying = new ArrayList<>();

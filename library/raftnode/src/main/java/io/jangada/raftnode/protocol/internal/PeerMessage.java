@@ -87,8 +87,8 @@ public sealed interface PeerMessage {
      * @param stalls the sender's parts that make no progress; since version 4, and left out if there are none
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
-            GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp,
-            boolean isLazy, boolean knowsManyGroups, Stalls stalls) implements PeerMessage {
+            GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp, boolean isLazy,
+            boolean knowsManyGroups, Stalls stalls) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;

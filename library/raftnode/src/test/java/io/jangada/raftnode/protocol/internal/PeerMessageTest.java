@@ -50,9 +50,8 @@ class PeerMessageTest {
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     /** The kinds to which a later version can add fields. */
-    private static final List<PeerMessage> EXTENSIBLE = List.of(
-            new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
-                    new Stalls(false, true)),
+    private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
+            3, GroupSet.NONE, 0, Skips.NONE, true, true, true, new Stalls(false, true)),
             new PeerMessage.GroupsWanted(new Run(1, 2), -3),
             new PeerMessage.StoredGroups(new PeerMessage.GroupsWanted(new Run(1, 2), -3),
                     Map.of(4L, 5L)),
