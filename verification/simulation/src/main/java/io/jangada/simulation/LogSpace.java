@@ -26,7 +26,7 @@ final class LogSpace {
     private static final int EXTRA_SEGMENTS = 6;
     private static final int GRACE_SEGMENTS = 4;
     /** The header and the padding of a record. */
-    private static final int RECORD_BYTES = 56;
+    static final int RECORD_BYTES = 56;
 
     /** Detects that the log stays above a bound while it adds several segments and deletes none. */
     private static final class Excess {

@@ -1,7 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.network.Courier;
 import io.jangada.network.LoopbackHub;
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
@@ -27,9 +29,11 @@ final class OperatedCluster {
     private static final long LATENCY_NANOS = 500_000;
     /** Longer than all steps of a change of members, each with the proposal timeout. */
     private static final Duration CALL_MAX = Duration.ofSeconds(60);
+    /** A host reports a stall within 1.5 s, and a transfer that has just begun may take an election timeout. */
+    private static final Duration STALL_KNOWN = Duration.ofSeconds(4);
 
     final VirtualEventLoops time;
-    final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> carry(deliver));
+    final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> carry(parcel, deliver));
     private final Trace trace;
     private final Chance chance;
     private final EventLoop wires;
@@ -51,7 +55,12 @@ final class OperatedCluster {
                 .toList();
     }
 
-    private void carry(Runnable deliver) {
+    private void carry(Courier.Parcel parcel, Runnable deliver) {
+        if (host(parcel.to()).blockedFor().compareTo(STALL_KNOWN) > 0
+                && parcel.message().orElse(null) instanceof Message.TimeoutNow) {
+            broke(new Violation("a blocked host gets no leader",
+                    "host " + parcel.from() + " hands over to host " + parcel.to()));
+        }
         wires.schedule(deliver, LATENCY_NANOS);
     }
 

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +40,16 @@ final class OperatedHost {
         RESTORES_SLOWLY
     }
 
-    private record Process(MemberLoops loops, RaftHost host, Map<Long, RaftNode<Long>> nodes) {}
+    private record Running(MemberLoops loops, RaftHost host, Map<Long, RaftNode<Long>> nodes) {}
 
     final long id;
     private final OperatedCluster cluster;
     /** The groups that the application has on this host, by number. */
     private final Map<Long, OperatedGroup> kept = new TreeMap<>();
     private MemoryDisk disk = new MemoryDisk();
-    private @Nullable Process process;
+    private @Nullable Running process;
     private State state = State.DOWN;
+    private OptionalLong blockedSinceNanos = OptionalLong.empty();
     private int port = 1;
     private boolean wasWiped;
 
@@ -62,6 +64,16 @@ final class OperatedHost {
 
     boolean works() {
         return state == State.SOUND || state == State.RESTORES_SLOWLY;
+    }
+
+    /** For how long the simulator has seen entries wait for the blocked apply thread. Without work, the host cannot notice that fault. */
+    Duration blockedFor() {
+        if (state == State.APPLY_BLOCKED && blockedSinceNanos.isEmpty()
+                && requireNonNull(process).nodes().values().stream().map(RaftNode::status)
+                        .anyMatch(status -> status.applied() < status.commit())) {
+            blockedSinceNanos = OptionalLong.of(cluster.nanos());
+        }
+        return Duration.ofNanos(cluster.nanos() - blockedSinceNanos.orElse(cluster.nanos()));
     }
 
     boolean wasWiped() {
@@ -86,7 +98,7 @@ final class OperatedHost {
 
     /** Begins a fault of a host that runs. {@code DOWN} is a crash of the machine. */
     void suffer(State fault) {
-        Process running = requireNonNull(process);
+        Running running = requireNonNull(process);
         enter(fault);
         switch (fault) {
             case DOWN -> {
@@ -127,7 +139,7 @@ final class OperatedHost {
         cluster.reconnect();
         if (process == null) {
             MemberLoops loops = new MemberLoops(cluster.time, Long.toString(id), 1);
-            process = new Process(loops, cluster.builder(id).disk(disk).loops(loops)
+            process = new Running(loops, cluster.builder(id).disk(disk).loops(loops)
                     .logDiskBytesMax(LOG_BYTES_MAX)
                     .wal(new WalConfig(SEGMENT_BYTES, 2 * COMMAND_BYTES_MAX, SEGMENT_BYTES / 2))
                     .open(), new TreeMap<>());
@@ -140,6 +152,7 @@ final class OperatedHost {
     private void enter(State next) {
         cluster.tell("host " + id + " is " + next);
         state = next;
+        blockedSinceNanos = OptionalLong.empty();
     }
 
     /** Stops, destroys, creates and starts groups, as the operator wants. These calls block, so a host with a fault makes them later. */
@@ -147,7 +160,7 @@ final class OperatedHost {
         if (state != State.SOUND) {
             return;
         }
-        Process running = requireNonNull(process);
+        Running running = requireNonNull(process);
         for (OperatedGroup group : List.copyOf(kept.values())) {
             boolean isWanted = cluster.groups().contains(group) && group.hosts.contains(id);
             if ((!isWanted || group.stopped.contains(id))
@@ -167,7 +180,7 @@ final class OperatedHost {
         }
     }
 
-    private void start(Process running, OperatedGroup group) throws IOException {
+    private void start(Running running, OperatedGroup group) throws IOException {
         boolean founds = group.uncreated.remove(id);
         // An application whose members have never changed keeps its first configuration, also after it has lost its disk.
         GroupStart how = founds || (group.membership().index() == 0 && group.founders.contains(id))

@@ -5,6 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -115,7 +116,8 @@ final class Operator {
         cluster.groups().forEach(group -> checks.serves(group, SMALL));
     }
 
-    private void stopOrStart() {
+    /** A change of members often follows, because a stopped member on a sound host is the easiest to overlook. */
+    private void stopOrStart() throws IOException {
         OperatedGroup group = anyGroup();
         if (group.stopped.isEmpty()) {
             group.stopped.add(chance.oneOf(List.copyOf(group.hosts)));
@@ -123,6 +125,11 @@ final class Operator {
             group.stopped.clear();
         }
         cluster.tell(group + " is stopped on " + group.stopped);
+        cluster.reconcile();
+        if (chance.once(2)) {
+            cluster.time.runFor(chance.span(Duration.ZERO, CATCH_UP));
+            changeMembers(group);
+        }
     }
 
     /** Begins a new group, or destroys one and uses its number again. */
@@ -142,7 +149,10 @@ final class Operator {
     }
 
     private void changeMembers() throws IOException {
-        OperatedGroup group = anyGroup();
+        changeMembers(anyGroup());
+    }
+
+    private void changeMembers(OperatedGroup group) throws IOException {
         if (group.change == null) {
             group.change = plan(group);
             cluster.reconcile();
@@ -173,11 +183,14 @@ final class Operator {
         if (change == null || leader.isEmpty()) {
             return;
         }
-        boolean hadMajority = checks.hasMajority(group);
+        // A call that takes the majority may not end as done. But an entry of an earlier call may be older than the fault.
+        RaftStatus before = leader.get().status();
+        boolean mustKeepMajority = checks.hasMajority(group)
+                && before.applied() == before.last().index() && !before.confState().isJoint();
         ChangeResult result = cluster.result(change.call().apply(leader.get().membership()),
                 change.name());
         cluster.tell(group + ", " + change.name() + ": " + result);
-        if (result instanceof ChangeResult.Done && hadMajority) {
+        if (mustKeepMajority) {
             checks.keepsMajority(group, change.name());
         }
         // An earlier call with an unknown result may have made the change.

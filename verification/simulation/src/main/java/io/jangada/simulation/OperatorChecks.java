@@ -24,7 +24,6 @@ record OperatorChecks(OperatedCluster cluster) {
     /** A stalled leader hands over after 5 s, and a write that it has taken ends after 7 s. Both may happen again with the next leader. */
     private static final Duration SERVES_WITHIN = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofMillis(250);
-    private static final int RECORD_BYTES = 56;
 
     /** Whether a majority of the voters can store entries. A member with a blocked apply thread still does that. */
     boolean hasMajority(OperatedGroup group) {
@@ -33,7 +32,7 @@ record OperatorChecks(OperatedCluster cluster) {
                         || cluster.host(id).state() == OperatedHost.State.APPLY_BLOCKED));
     }
 
-    /** Checks a group that had a majority before {@code call} succeeded. */
+    /** Checks a group that had a majority before {@code call}. */
     void keepsMajority(OperatedGroup group, String call) {
         if (!hasMajority(group)) {
             throw new Violation("no call takes a majority", call + " has left " + describe(group));
@@ -97,7 +96,7 @@ record OperatorChecks(OperatedCluster cluster) {
                     .flatMap(group -> host.node(group).stream())
                     .mapToLong(node -> node.status().applied()).sum();
             bytes += stored.entries().stream().filter(entry -> entry.index() > applied)
-                    .mapToLong(entry -> RECORD_BYTES + entry.data().size()).sum();
+                    .mapToLong(entry -> LogSpace.RECORD_BYTES + entry.data().size()).sum();
         }
         return bytes;
     }
