@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long attemptTimeoutNanos,
         Names names) {
 
+    static final Names SYSTEM_NAMES = InetAddress::getAllByName;
+
     /** The longest result, and room for the addresses beside it. */
     private static final int FRAME_BYTES_MAX = Frames.MESSAGE_BYTES_MAX + (1 << 20);
     private static final int CONNECT_MILLIS = 10_000;

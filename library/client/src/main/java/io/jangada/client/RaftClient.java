@@ -14,7 +14,6 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -146,7 +145,7 @@ public final class RaftClient implements AutoCloseable {
         private Duration timeout = Duration.ofSeconds(15);
         private Duration attemptTimeout = Duration.ofSeconds(2);
         private int openCallsMax = 16_384;
-        private Dialer.Names names = InetAddress::getAllByName;
+        private Dialer.Names names = Dialer.SYSTEM_NAMES;
 
         private Builder(long clusterId, List<HostPort> seeds) {
             Arguments.within("the number of seeds", seeds.size(), 1, Placement.HOSTS_MAX);
