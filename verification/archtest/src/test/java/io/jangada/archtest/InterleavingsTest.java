@@ -31,8 +31,9 @@ import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.QueuedReads;
-import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Disk;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class InterleavingsTest {
     private static final int INTERLEAVINGS = 300;
+    /** Lincheck allows no work on paths, so this disk only says that nothing exists. */
+    private static final AddressFile NO_FILE = AddressFile.ofHost(
+            (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class},
+                    (proxy, method, arguments) -> false),
+            Path.of("/peers"));
     private static final GroupConfig CONFIG = GroupConfig
             .builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build();
 
@@ -172,7 +178,7 @@ class InterleavingsTest {
         Network network = new LoopbackHub().join(1, Runnable::run);
         return new Peers(
                 1, network, new AddressBook(1, network,
-                        AddressFile.ofHost(new MemoryDisk(), Path.of("/peers")), task -> {}),
+                        NO_FILE, task -> {}),
                 () -> 0);
     }
 

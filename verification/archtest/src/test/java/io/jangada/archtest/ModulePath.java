@@ -44,7 +44,8 @@ final class ModulePath {
         List<Path> usable = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             Path path = Path.of(entry);
-            if (Files.exists(path) && isModule(path)) {
+            // Two of Lincheck's jars share a package.
+            if (Files.exists(path) && !entry.contains("lincheck") && isModule(path)) {
                 usable.add(path);
             }
         }

@@ -40,8 +40,9 @@ class ModulesTest {
                 .reference().descriptor();
         assertThat(descriptor.isAutomatic()).isFalse();
         assertThat(descriptor.isOpen()).isFalse();
-        assertThat(descriptor.exports().stream().map(ModuleDescriptor.Exports::source)
-                .filter(Jars::isInternal)).as("exported internal packages")
+        assertThat(descriptor.exports().stream().filter(export -> !export.isQualified())
+                .map(ModuleDescriptor.Exports::source)
+                .filter(Jars::isInternal)).as("internal packages that every module sees")
                 .isSubsetOf(FOR_THE_SERVER);
     }
 
