@@ -295,6 +295,21 @@ class TcpHandshakeTest {
         assertThat(RecordingListener.next(two.heard().removedBy)).isEqualTo(1);
     }
 
+    @Test
+    void forgottenPeerIsNotDialedButMayStillConnect() throws Exception {
+        Member one = members.start(1);
+        Member two = members.start(2);
+        one.network().addPeer(Members.peer(2, two.address()));
+        one.network().forgetPeer(2);
+        assertThat(one.network().stats()).isEmpty();
+
+        two.network().addPeer(Members.peer(1, one.address()));
+        two.network().send(1, Samples.numbered(2, 1, 1));
+
+        assertThat(one.heard().next().from()).isEqualTo(2);
+        assertThat(two.heard().removedBy).isEmpty();
+    }
+
     private static void refused(Member member, Hello hello, String reason) throws IOException {
         try (RawPeer peer = RawPeer.connect(member.address())) {
             peer.send(FrameKind.HELLO, hello.encoded());
