@@ -20,13 +20,17 @@ import io.jangada.raftnode.SessionResult;
 import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** A RocksDB checkpoint travels over TCP, and becomes the database of a new member. */
 @Tag("thorough")
@@ -34,10 +38,11 @@ class RocksCounterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @Test
-    void aCheckpointAndAnExportCarryTheCountAndTheSessions(@TempDir Path directory)
+    void aCheckpointAndAnExportCarryTheCountAndTheSessions(@TempDir Path directory,
+            @TempDir(factory = OtherMount.class) Path otherMount)
             throws Exception {
         try (RocksCounter first = new RocksCounter(directory.resolve("state1"));
-                RocksCounter second = new RocksCounter(directory.resolve("state2"));
+                RocksCounter second = new RocksCounter(otherMount.resolve("state2"));
                 RocksCounter third = new RocksCounter(directory.resolve("state3"));
                 RaftHost one = open(7, 1, directory);
                 RaftHost two = open(7, 2, directory);
@@ -66,6 +71,18 @@ class RocksCounterTest {
                     three.startFrom(export, config(GroupStart.NEW, three), sessions(third)));
             assertThat(session.call(Bytes.EMPTY).propose(restored).get())
                     .isEqualTo(new SessionResult.Applied<>(3L));
+        }
+    }
+
+    /** On Linux, no link or rename leads from the usual temporary directory to this one. */
+    static final class OtherMount implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
+            Path memory = Path.of("/dev/shm");
+            return Files.isWritable(memory)
+                    ? Files.createTempDirectory(memory, "junit")
+                    : Files.createTempDirectory("junit");
         }
     }
 
