@@ -146,6 +146,7 @@ final class ClusterRun {
         await("no configuration is joint", () -> members().stream()
                 .noneMatch(member -> member.node().status().confState().isJoint()));
         checkHashes();
+        await("the voters have recorded each other's runs", this::votersKnowEachOther);
         await("whoever was removed hears so", () -> world.running().stream()
                 .map(seat -> seat.process().orElseThrow())
                 .allMatch(process -> members().contains(process)
@@ -200,6 +201,14 @@ final class ClusterRun {
                 .max().orElse(0);
         return last >= world.invariants().appliedMax() && members.stream()
                 .allMatch(member -> member.node().status().applied() == last);
+    }
+
+    /* Without this check, members that record no runs would pass, because they never lose a disk. */
+    private boolean votersKnowEachOther() {
+        return world.leader().map(leader -> leader.node().status().confState().voters())
+                .filter(voters -> voters.stream()
+                        .allMatch(voter -> Witnesses.allKnow(world, voters, voter)))
+                .isPresent();
     }
 
     private void checkHashes() {
