@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,23 @@ class PeerHealthTest {
 
         assertThat(targets).containsExactly(5 - barred);
         hosts.write(barred, 1, "served");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"250, 2", "850, 3"})
+    void barredMemberLeadsOnlyIfTheOtherIsTooFarBehind(int lagMillis, long successor) {
+        prefer(Map.of(1L, 1, 3L, -1));
+        hosts.cluster.stalls.stallLog(2);
+        hosts.write(1, 1, "late at member 2");
+        hosts.cluster.loops.runFor(Duration.ofMillis(lagMillis));
+        Set<Long> targets = transferTargets();
+
+        CompletableFuture<Void> closed = hosts.host(1).closeAsync();
+        hosts.cluster.loops.runFor(Duration.ofMillis(50));
+        hosts.cluster.stalls.resumeLog(2);
+        hosts.cluster.result(closed);
+
+        assertThat(targets).containsExactly(successor);
     }
 
     /** A write of the other group shows the host its stall. */

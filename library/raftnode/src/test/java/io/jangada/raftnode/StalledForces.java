@@ -42,6 +42,10 @@ final class StalledForces implements EventLoops {
         Objects.requireNonNull(named.get(WAL + Long.toHexString(member))).busy(true);
     }
 
+    void resumeLog(long member) {
+        Objects.requireNonNull(named.get(WAL + Long.toHexString(member))).busy(false);
+    }
+
     /** Background tasks that arrive from now on begin after {@code delay}. */
     void backgroundBeginsAfter(Duration delay) {
         backgroundDelay = delay;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * balance. A candidate is a voter that {@linkplain PeerHealth#canServe can serve}, and does not wait for a snapshot. The order is:
  *
  * <ol>
- * <li>those that have caught up, because the leader refuses proposals until its successor has the whole log;
+ * <li>those that lag little, because the leader refuses proposals until its successor has the whole log;
  * <li>the highest priority;
  * <li>the longest log (Raft thesis 3.10);
  * <li>the {@link #precedence}.
@@ -47,8 +47,9 @@ public final class NextLeader implements GroupPart {
     private final RawNode core;
     private final PeerHealth health;
     private final Transfers transfers;
-    private long commitAtLastTick;
-    /** The commit index a tick before that. */
+    /** The commit index, sampled three times in an election timeout. A transfer has a whole one. */
+    private long sampledCommit;
+    /** The sample before that. */
     private long caughtUpIndex;
     private boolean hasLed;
     private boolean isGivingAway;
@@ -178,8 +179,10 @@ public final class NextLeader implements GroupPart {
 
     @Override
     public void tick(long nowTick) {
-        caughtUpIndex = commitAtLastTick;
-        commitAtLastTick = commit();
+        if (nowTick % Math.max(1, group.config().electionTimeoutTicks() / 3) == 0) {
+            caughtUpIndex = sampledCommit;
+            sampledCommit = commit();
+        }
     }
 
     @Override
