@@ -42,7 +42,6 @@ final class ServedGroup<R> {
         this.node = node;
         this.results = results;
         this.queries = queries;
-        node.status(); // Opens a prepared host, which would otherwise put the observer off.
         sessions = GroupInternals.of(node).sessions();
     }
 
