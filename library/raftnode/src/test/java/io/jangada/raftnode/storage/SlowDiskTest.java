@@ -12,26 +12,26 @@ class SlowDiskTest {
     private final List<Long> told = new ArrayList<>();
     private final SlowDisk disk = new SlowDisk(() -> forcingNanos, told::add);
 
-    private void look(long nanos) {
+    private void check(long nanos) {
         forcingNanos = nanos;
         disk.check();
     }
 
     @Test
     void aForceThatHangsIsToldWhileItHangsAndOnce() {
-        look(0);
-        look(SlowDisk.SLOW_NANOS - 1);
+        check(0);
+        check(SlowDisk.SLOW_NANOS - 1);
         assertThat(told).isEmpty();
-        look(SlowDisk.SLOW_NANOS);
-        look(10 * SlowDisk.SLOW_NANOS);
+        check(SlowDisk.SLOW_NANOS);
+        check(10 * SlowDisk.SLOW_NANOS);
         assertThat(told).containsExactly(SlowDisk.SLOW_NANOS);
     }
 
     @Test
     void theNextSlowForceIsToldAgain() {
-        look(SlowDisk.SLOW_NANOS);
-        look(0);
-        look(2 * SlowDisk.SLOW_NANOS);
+        check(SlowDisk.SLOW_NANOS);
+        check(0);
+        check(2 * SlowDisk.SLOW_NANOS);
         assertThat(told).containsExactly(SlowDisk.SLOW_NANOS, 2 * SlowDisk.SLOW_NANOS);
     }
 }
