@@ -79,6 +79,7 @@ public final class WalWriter {
     private long closedBytes;
     /** Whether the log can write nothing. */
     private boolean full;
+    private boolean isRoomCheckDue;
     /** Whether there is no room for another segment. Written by the WAL loop, read by any thread. */
     private volatile boolean low;
     /** All groups that use this log, with the last hard state of each. */
@@ -436,24 +437,22 @@ public final class WalWriter {
     }
 
     private void checkRoom() {
-        if (!low && wal.isLow()) {
-            setLow(true);
+        boolean isLow = wal.isLow();
+        if (isLow && !low) {
             LOGGER.log(Level.WARNING,
                     "disk nearly full, this member refuses proposals until there is room");
+        }
+        setLow(isLow);
+        if (isLow && !isRoomCheckDue) { // The leaders may send nothing more that this member would write.
+            isRoomCheckDue = true;
             loop.schedule(this::checkRoomAgain, RETRY_NANOS);
-        } else if (low && !wal.isLow()) {
-            setLow(false);
         }
     }
 
     private void checkRoomAgain() {
-        if (failure != null || full) {
-            return; // {@link #write} tries again in this case.
-        }
-        if (wal.isLow()) {
-            loop.schedule(this::checkRoomAgain, RETRY_NANOS);
-        } else {
-            setLow(false);
+        isRoomCheckDue = false;
+        if (failure == null && !full) { // With a full disk, write() tries again.
+            checkRoom();
         }
     }
 
