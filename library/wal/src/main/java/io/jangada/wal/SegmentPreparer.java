@@ -175,21 +175,36 @@ final class SegmentPreparer {
     }
 
     /**
-     * Whether the disk was full at the last completed attempt. If so, this also begins a new
-     * attempt.
+     * Whether the disk was full at the last completed attempt. If so, this also begins a new attempt. The first failure may be old, so it
+     * counts only if it happens again at once.
      */
     boolean isFull() {
+        if (!full && hasLackedRoom()) {
+            prepared = null;
+            prepare();
+            awaitWork();
+        }
         CompletableFuture<DiskFile> tried = prepared;
         if (tried == null || !tried.isDone()) {
             return full;
         }
-        boolean failed = tried.isCompletedExceptionally();
-        full = failed && tried.exceptionNow() instanceof DiskFullException;
-        if (failed) {
+        full = hasLackedRoom();
+        if (tried.isCompletedExceptionally()) {
             prepared = null;
             prepare();
         }
         return full;
+    }
+
+    private boolean hasLackedRoom() {
+        return prepared != null && prepared.isCompletedExceptionally()
+                && prepared.exceptionNow() instanceof DiskFullException;
+    }
+
+    private void awaitWork() {
+        awaited = true;
+        workOff();
+        awaited = false;
     }
 
     /**
@@ -249,9 +264,7 @@ final class SegmentPreparer {
         CompletableFuture<DiskFile> waiting = prepared;
         prepared = null;
         full = false;
-        awaited = true;
-        workOff();
-        awaited = false;
+        awaitWork();
         return waiting == null || waiting.isCompletedExceptionally() ? null : waiting.join();
     }
 

@@ -334,7 +334,7 @@ public final class Wal implements Closeable {
     /**
      * Whether more than half of the segment is used, and the last attempt to allocate the next one
      * found no room. Each call starts another attempt in the background, so the answer may be
-     * outdated.
+     * outdated. Only after the first failure, the call waits for that attempt.
      */
     public boolean isLow() {
         return segments.isLow();

@@ -539,4 +539,20 @@ class WalTest {
         assertThat(Files.getPosixFilePermissions(segment))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
+
+    /** Seed 2262053424: a leader gave its groups away long after its disk had been full. */
+    @Test
+    void aDiskThatWasFullEarlierIsNotNearlyFull() throws IOException {
+        Queue<Runnable> background = new ArrayDeque<>();
+        try (Wal wal = Wal.open(disk, DIRECTORY, CONFIG, IDENTITY, background::add).wal()) {
+            disk.capacityBytes(2 * CONFIG.segmentBytes() - 1);
+            wal.append(1, HARD_STATE, entries(3, 1, 3, 1000));
+            wal.force();
+            background.remove().run();
+
+            disk.capacityBytes(Long.MAX_VALUE);
+
+            assertThat(wal.isLow()).isFalse();
+        }
+    }
 }
