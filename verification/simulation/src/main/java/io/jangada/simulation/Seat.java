@@ -244,7 +244,7 @@ final class Seat {
     }
 
     /**
-     * Notes that the member has lost data. It has recovered when it is a voter, may vote, and has applied {@code index}. An
+     * Notes that the member has lost data. It must apply {@code index} to recover. An
      * index of 0 counts as 1.
      */
     void recoversAt(long index) {
@@ -258,13 +258,9 @@ final class Seat {
      * time.
      */
     void look() {
-        if (recoversAt > 0) {
-            SimulatedMember running = process;
-            if (running != null && running.node().status().votes()
-                    && running.node().status().applied() >= recoversAt
-                    && running.node().status().confState().voters().contains(id)) {
-                recoversAt = 0;
-            }
+        if (recoversAt > 0 && process != null
+                && Witnesses.hasRecovered(process.node(), recoversAt)) {
+            recoversAt = 0;
         }
     }
 

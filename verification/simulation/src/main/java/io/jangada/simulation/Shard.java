@@ -149,8 +149,8 @@ final class Shard implements MemberView {
             if (status.isLeader()) {
                 steadyLeader.leads(status.term()); // A sleeping leader sends nothing that shows it.
             }
-            if (status.votes() && status.confState().voters().contains(member.id())
-                    && status.applied() >= recovering.getOrDefault(member.id(), 0L)) {
+            Long lostAt = recovering.get(member.id());
+            if (lostAt != null && Witnesses.hasRecovered(member.node(), lostAt)) {
                 recovering.remove(member.id());
                 lostTwice.remove(member.id());
             }

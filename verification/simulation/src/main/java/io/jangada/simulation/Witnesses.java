@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import java.io.IOException;
@@ -18,6 +21,18 @@ final class Witnesses {
         return world.present().stream()
                 .filter(seat -> seat.id() != member && voters.contains(seat.id()))
                 .allMatch(seat -> knows(seat, member));
+    }
+
+    /**
+     * Whether {@code node} has recovered from a loss at the applied index {@code index}. A member votes as soon as a majority has answered
+     * it. A slower voter may still reveal the loss, and only then does the repair begin.
+     */
+    static boolean hasRecovered(RaftNode<?> node, long index) {
+        RaftStatus status = node.status();
+        List<Long> voters = status.confState().voters();
+        return status.votes() && status.applied() >= index && voters.contains(status.memberId())
+                && voters.stream().filter(voter -> voter != status.memberId())
+                        .allMatch(GroupInternals.of(node)::hasAnswerOf);
     }
 
     private static boolean knows(Seat witness, long member) {

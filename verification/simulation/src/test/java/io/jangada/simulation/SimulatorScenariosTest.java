@@ -27,6 +27,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.apply.Applier;
@@ -460,6 +461,31 @@ class SimulatorScenariosTest {
                 .isInstanceOf(Violation.class);
         assertThatThrownBy(() -> changeLeader(small.and(slow.negate()), handOver))
                 .isInstanceOf(Violation.class);
+    }
+
+    /**
+     * Member 2 may have lost its last write, and starts while one peer cannot reach it. The other knows of no lost promise, so it votes.
+     * The late answer may still take that right away. So the simulator must not yet destroy a second disk.
+     */
+    @Test
+    void lossLastsUntilAllVotersHaveAnswered() {
+        run(3, world -> {
+            world.begin();
+            world.runUntil(() -> false, Duration.ofSeconds(3));
+            Seat second = world.seat(2);
+            world.crashForLoss(second, Fault.LOST_WRITE);
+            long silent = world.leader().filter(leader -> leader.id() == 1).isPresent() ? 3 : 1;
+            world.wires().part(2, silent);
+            world.start(second);
+            RaftNode<?> node = second.process().orElseThrow().node();
+            await(world, "member 2 votes, and has caught up", () -> node.status().votes()
+                    && node.status().applied() == world.invariants().appliedMax());
+
+            assertThat(second.isRecovering()).as("before the last answer").isTrue();
+
+            world.wires().heal();
+            await(world, "member 2 has recovered", () -> !second.isRecovering());
+        });
     }
 
     /** In a scenario of this {@code kind} without faults, member 2 replaces the steady leader 1 after {@code messages}. */

@@ -111,6 +111,11 @@ public final class GroupInternals {
         return node.voting().votingRight().state() == VotingRight.State.LOST_DATA;
     }
 
+    /** Whether {@code peer} has told this run what it knows of this member's promises. Call it on the node loop. */
+    public boolean hasAnswerOf(long peer) {
+        return node.voting().votingRight().hasAnswerOf(peer);
+    }
+
     /** Whether this member began the group anew and alone, although the group has other members. */
     public boolean isLeftBehind() {
         return node.voting().votingRight().state() == VotingRight.State.LEFT_BEHIND;
