@@ -130,6 +130,20 @@ class AddressesTest {
         assertThat(hosts.removals.contains(List.of(3L, 1L))).isEqualTo(isRemoved);
     }
 
+    /* An update is still under way when its member restarts at yet another address. */
+    @Test
+    void memberIsFoundAtItsConfiguredAddressAfterALateUpdate() throws IOException {
+        restart(3);
+        hosts.start(3, config(1, MOVED_AGAIN));
+        hosts.pause();
+        update(1, MOVED);
+
+        hosts.cluster.hub.cut(1, 3);
+        hosts.pause();
+
+        assertThat(dialed()).contains(MOVED_AGAIN.addresses().getFirst());
+    }
+
     private static GroupConfig config(long group, Member third) {
         return Hosts.options(GroupConfig.builder(group, GroupStart.NEW,
                 List.of(Hosts.member(1), Hosts.member(2), third)));

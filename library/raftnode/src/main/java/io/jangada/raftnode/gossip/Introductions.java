@@ -191,7 +191,7 @@ public final class Introductions {
         // Before a group starts, the book may have this member's address of the last run.
         List<HostPort> addresses = groups.isEmpty()
                 ? List.of()
-                : peers.book().member(self).addresses();
+                : peers.book().ownClaim();
         GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
                 .map(GossipGroup::id).collect(Collectors.toSet()));
         peers.send(peer,

@@ -8,6 +8,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -38,7 +39,8 @@ public final class AddressBook {
         private volatile List<HostPort> current = List.of();
         /** Whether {@link #current} has only filled a gap, so that later entries replace it. */
         private boolean isProvisional = true;
-        private List<HostPort> configured = List.of();
+        /** Written under the lock, read by all. */
+        private volatile List<HostPort> configured = List.of();
         private List<HostPort> recalled = List.of();
         private List<HostPort> claimed = List.of();
         private boolean isInDoubt;
@@ -74,6 +76,14 @@ public final class AddressBook {
     public Member member(long id) {
         Addresses known = members.get(id);
         return new Member(id, known == null ? List.of() : known.current);
+    }
+
+    /** This member's word on where it listens. It includes the configured address, because an update may be older than this start. */
+    public List<HostPort> ownClaim() {
+        Addresses own = members.get(memberId);
+        return own == null
+                ? List.of()
+                : Stream.of(own.current, own.configured).flatMap(List::stream).distinct().toList();
     }
 
     public List<Member> members(Collection<Long> ids) {
@@ -194,9 +204,12 @@ public final class AddressBook {
     }
 
     private void dial(long id, Addresses known) {
-        if (known.isInDoubt && !known.claimed.isEmpty() && known.claimed.equals(known.recalled)) {
+        List<HostPort> recalled = known.recalled;
+        if (known.isInDoubt && !recalled.isEmpty()
+                && Collections.indexOfSubList(known.claimed, recalled) == 0
+                && Collections.indexOfSubList(known.claimed, known.current) != 0) {
             known.recalled = known.current;
-            set(known, known.claimed);
+            set(known, recalled);
             saveLater();
         }
         List<HostPort> wanted = known.isInDoubt
