@@ -156,6 +156,7 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         }
         if (!append.snapshot().isEmpty()) {
             snapshotIndex = append.snapshot().index();
+            snapshots.accepted(append.snapshot().id());
         }
         openCount++;
         HardState before = storage.initialState().hardState();

@@ -16,7 +16,9 @@ import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class IncomingSnapshots {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final int RECEIVED_MAX = 8;
+    /** So many accepted snapshots may wait for the disk or the state machine. The leader offers a further one again later. */
+    private static final int ACCEPTED_MAX = 2;
 
     private final long group;
     private final Executor loop;
@@ -38,6 +42,8 @@ final class IncomingSnapshots {
     private final Meters meters;
     private final PartialSnapshot partial;
     private final TreeMap<EntryId, ReceivedSnapshot> received = new TreeMap<>();
+    /** Those of them that the core has accepted. Written by the node loop, read by {@link #receive}. */
+    private final Set<EntryId> accepted = ConcurrentHashMap.newKeySet();
     /** Written by the node loop, read by the sinks. */
     private volatile boolean isStopped;
 
@@ -58,6 +64,9 @@ final class IncomingSnapshots {
      * @param copiesStream whether the state machine would copy a stream to the disk, beside its present state
      */
     SnapshotSink receive(SnapshotOffer offer, boolean copiesStream) throws IOException {
+        if (accepted.size() >= ACCEPTED_MAX) {
+            throw new IOException(ACCEPTED_MAX + " earlier snapshots still wait to be restored");
+        }
         Receiver begun = partial.take(offer);
         Receiver receiver = begun != null ? begun : begin(offer);
         long stateBytes = copiesStream && receiver instanceof StreamReceiver
@@ -87,10 +96,16 @@ final class IncomingSnapshots {
         if (same != null) {
             same.release();
         }
-        if (received.size() > RECEIVED_MAX) {
-            received.pollFirstEntry().getValue().release();
+        if (received.size() - accepted.size() > RECEIVED_MAX) {
+            received.keySet().stream().filter(id -> !accepted.contains(id)).findFirst()
+                    .map(received::remove).ifPresent(ReceivedSnapshot::release);
         }
         owner.get().received(header);
+    }
+
+    /** Keeps the snapshot {@code id} until {@link #take}. */
+    void accepted(EntryId id) {
+        accepted.add(id);
     }
 
     /** Releases the snapshots that the core has not accepted, and never will. */
@@ -106,6 +121,7 @@ final class IncomingSnapshots {
         Map<EntryId, ReceivedSnapshot> older = received.headMap(id);
         older.values().forEach(ReceivedSnapshot::release);
         older.clear();
+        accepted.remove(id);
         return received.remove(id);
     }
 

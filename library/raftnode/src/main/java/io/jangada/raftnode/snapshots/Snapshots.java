@@ -434,6 +434,11 @@ public final class Snapshots implements SnapshotSource {
         return incoming.receive(offer, isPersistent && owner().applied() > 0);
     }
 
+    /** Records that the core has accepted the snapshot {@code id}. */
+    public void accepted(EntryId id) {
+        incoming.accepted(id);
+    }
+
     /** Returns the snapshot {@code id}, which the core has accepted; null if there is none. It stays until {@link #restored}. */
     @Nullable
     public ReceivedSnapshot take(EntryId id) {
