@@ -204,9 +204,9 @@ final class OperatedHost {
 
             @Override
             public void stopped(Optional<Throwable> failure) {
-                // A founder may start only after the group has removed it.
+                // A founder may start only after the group has removed it, or after its next generation has begun.
                 failure.filter(cause -> !(cause instanceof AlreadyBegunException
-                        && group.membership().lacks(id)))
+                        && (group.membership().lacks(id) || !cluster.groups().contains(group))))
                         .ifPresent(cause -> cluster.broke(new IllegalStateException(
                                 group + " has failed on host " + id + ": " + cause, cause)));
             }

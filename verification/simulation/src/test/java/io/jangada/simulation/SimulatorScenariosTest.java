@@ -45,6 +45,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -486,6 +487,26 @@ class SimulatorScenariosTest {
             world.wires().heal();
             await(world, "member 2 has recovered", () -> !second.isRecovering());
         });
+    }
+
+    /** A blocked host cannot destroy its group when the next generation begins without it. Its member rightly stops. */
+    @Test
+    void founderOfAnOutdatedGenerationMayStop() throws IOException {
+        OperatedCluster cluster = new OperatedCluster(SEED,
+                new Trace(new VirtualEventLoops().clock()));
+        for (OperatedHost host : cluster.hosts()) {
+            host.repair();
+        }
+        OperatedGroup outdated = new OperatedGroup(1, 0, List.of(2L, 4L, 5L), Map.of());
+        cluster.add(outdated);
+        cluster.host(4).reconcile();
+        cluster.host(4).suffer(OperatedHost.State.APPLY_BLOCKED);
+        cluster.add(new OperatedGroup(1, 1, List.of(1L, 2L, 5L), Map.of()));
+        cluster.reconcile();
+
+        cluster.time.runFor(Duration.ofSeconds(5));
+
+        assertThat(cluster.host(4).node(outdated)).isEmpty();
     }
 
     /** In a scenario of this {@code kind} without faults, member 2 replaces the steady leader 1 after {@code messages}. */
