@@ -10,31 +10,40 @@ import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.ResultCodec;
+import io.jangada.raftnode.Session;
+import io.jangada.raftnode.SessionLimits;
+import io.jangada.raftnode.SessionOpening;
+import io.jangada.raftnode.SessionResult;
+import io.jangada.raftnode.SessionStateMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * An application with many groups, for {@link GroupsUpgradeIT}. It uses only the API of 11432c9b. It answers each line of its input with
+ * An application with many groups, half of them with sessions, for {@link GroupsUpgradeIT}. It uses only the API of 11432c9b. It answers each line of its input with
  * one line, and closes its host at the end of the input.
  */
 final class GroupsProgram {
     static final int GROUP_COUNT = 12;
 
     private final RaftHost host;
-    private final List<RaftNode<Boolean>> nodes = new ArrayList<>();
+    private final List<RaftNode<?>> nodes = new ArrayList<>();
+    private final List<Function<Bytes, CompletableFuture<?>>> writers = new ArrayList<>();
     private final List<Words> states = new ArrayList<>();
 
     /** A set, so that a repeated write changes nothing. */
-    private static final class Words implements MemoryState<Boolean> {
+    private static final class Words implements MemoryState<Boolean>, ResultCodec<Boolean> {
         private final Set<String> words = new ConcurrentSkipListSet<>();
 
         @Override
@@ -52,16 +61,39 @@ final class GroupsProgram {
             words.clear();
             saved.toUtf8().lines().forEach(words::add);
         }
+
+        @Override
+        public Bytes encode(Boolean result) {
+            return Bytes.utf8(result.toString());
+        }
+
+        @Override
+        public Boolean decode(Bytes encoded) {
+            return Boolean.valueOf(encoded.toUtf8());
+        }
     }
 
     private GroupsProgram(RaftHost host, List<Member> members) throws IOException {
         this.host = host;
         for (long group = 1; group <= GROUP_COUNT; group++) {
             states.add(new Words());
-            nodes.add(host.start(
-                    GroupConfig.builder(group, GroupStart.NEW, members).snapshotCount(5)
-                            .catchUpEntries(1).build(),
-                    new MemoryStateMachine<>(states.getLast())));
+            GroupConfig config = GroupConfig.builder(group, GroupStart.NEW, members)
+                    .snapshotCount(5).catchUpEntries(1).build();
+            var machine = new MemoryStateMachine<>(states.getLast());
+            if (group % 2 == 0) {
+                // With one session, a release that counted anything else in the table would refuse the calls.
+                var node = host.start(config, new SessionStateMachine<>(machine, states.getLast(),
+                        new SessionLimits(1, 200, Duration.ofHours(1))));
+                nodes.add(node);
+                writers.add(word -> Session.open(node).thenCompose(
+                        opening -> opening instanceof SessionOpening.Opened<Boolean> opened
+                                ? opened.session().call(word).propose()
+                                : CompletableFuture.completedFuture(
+                                        new SessionResult.Expired<Boolean>(false))));
+            } else {
+                nodes.add(host.start(config, machine));
+                writers.add(nodes.getLast()::propose);
+            }
         }
     }
 
@@ -86,8 +118,9 @@ final class GroupsProgram {
                     + " words="
                     + states.stream().map(state -> state.words.size()).distinct().toList();
         }
-        return "applied=" + nodes.stream().map(node -> node.propose(Bytes.utf8(line))).toList()
+        return "applied=" + writers.stream().map(writer -> writer.apply(Bytes.utf8(line))).toList()
                 .stream().map(CompletableFuture::join)
-                .allMatch(ProposalResult.Applied.class::isInstance);
+                .allMatch(result -> result instanceof ProposalResult.Applied
+                        || result instanceof SessionResult.Applied);
     }
 }

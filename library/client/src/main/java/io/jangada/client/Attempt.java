@@ -5,21 +5,23 @@ import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
+import java.util.function.BiConsumer;
 
 /** One operation on its way to one host. Belongs to the client's loop. */
 final class Attempt {
     private final Host host;
     private final Route route;
     private final Operation operation;
-    private final Exchange exchange;
+    private final BiConsumer<Attempt, Outcome> listener;
     /** The ID of the request; 0 until the connection has taken it. */
     private long id;
+    private boolean isTimedByHost;
 
-    Attempt(Host host, Route route, Operation operation, Exchange exchange) {
+    Attempt(Host host, Route route, Operation operation, BiConsumer<Attempt, Outcome> listener) {
         this.host = host;
         this.route = route;
         this.operation = operation;
-        this.exchange = exchange;
+        this.listener = listener;
     }
 
     Host host() {
@@ -38,9 +40,19 @@ final class Attempt {
         return id != 0;
     }
 
-    /** Returns the request. From now on, the host may have received it. */
-    ClientMessage.Request sendAs(long requestId) {
+    boolean needsLatestVersion() {
+        return operation.needsLatestVersion();
+    }
+
+    /** Whether the host itself refuses this read if its query cannot begin in time. */
+    boolean isTimedByHost() {
+        return isTimedByHost;
+    }
+
+    /** Returns the request for a host of {@code version}. From now on, the host may have received it. */
+    ClientMessage.Request sendAs(long requestId, int version) {
         id = requestId;
+        isTimedByHost = operation instanceof Operation.Read && version > ClientMessage.VERSION_MIN;
         return new ClientMessage.Request(id, route.group(), route.stamp(), operation);
     }
 
@@ -53,10 +65,10 @@ final class Attempt {
             return;
         }
         route.learn(host, reply.placement());
-        exchange.answered(this, reply.outcome());
+        listener.accept(this, reply.outcome());
     }
 
     void fail(Failure failure, String explanation) {
-        exchange.answered(this, new Outcome.Failed(failure, explanation));
+        listener.accept(this, new Outcome.Failed(failure, explanation));
     }
 }

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.client.internal.Operation;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Session;
+import io.jangada.raftnode.internal.RemoteSessions;
+import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -16,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  * sleep. Belongs to the client's loop.
  */
 final class ClientSession {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     /** One session, with the numbers of its calls that have no result. */
     private static final class Numbers {
         private final long id;
         private final TreeSet<Long> open = new TreeSet<>();
-        private long last;
+        private long last = RemoteSessions.firstNumber(RANDOM.nextLong()) - 1;
 
         Numbers(long id) {
             this.id = id;
@@ -47,8 +51,8 @@ final class ClientSession {
         this.route = route;
     }
 
-    Pending call(Bytes command, Consumer<CallResult> ended) {
-        return new Call(command, ended);
+    Pending call(Bytes command, int version, Consumer<CallResult> ended) {
+        return new Call(command, version, ended);
     }
 
     private void advance() {
@@ -88,11 +92,13 @@ final class ClientSession {
 
     private final class Call implements Pending, Exchange.Listener {
         private final Bytes command;
+        private final int version;
         private final Consumer<CallResult> caller;
         private @Nullable Sent sent;
 
-        Call(Bytes command, Consumer<CallResult> caller) {
+        Call(Bytes command, int version, Consumer<CallResult> caller) {
             this.command = command;
+            this.version = version;
             this.caller = caller;
         }
 
@@ -105,7 +111,8 @@ final class ClientSession {
         void send(Numbers session) {
             long number = ++session.last;
             session.open.add(number);
-            Operation call = new Operation.Call(session.id, number, session.open.first(), command);
+            Operation call = new Operation.Call(session.id, number, session.open.first(), command,
+                    version);
             sent = new Sent(session, number, new Exchange(dialer, route, call, this));
             sent.exchange().start();
         }

@@ -67,9 +67,12 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             if (attempt.bodyBytes() > welcome.messageBytesMax()) {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
                         + " bytes, more than " + welcome.messageBytesMax());
+            } else if (attempt.needsLatestVersion() && welcome.version() < ClientMessage.VERSION) {
+                attempt.fail(Failure.REFUSED,
+                        "the host runs an older release of Jangada, which knows neither administration nor the versions of commands");
             } else {
                 sent.put(++requestCount, attempt);
-                Frames.send(channel, attempt.sendAs(requestCount));
+                Frames.send(channel, attempt.sendAs(requestCount, welcome.version()));
             }
         }
     }
@@ -78,7 +81,8 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     public void channelActive(ChannelHandlerContext context) {
         channel = context.channel();
         Frames.send(channel,
-                new ClientMessage.Hello(ClientMessage.VERSION, ClientMessage.VERSION, clusterId));
+                new ClientMessage.Hello(ClientMessage.VERSION_MIN, ClientMessage.VERSION,
+                        clusterId));
     }
 
     @Override
@@ -104,9 +108,10 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     }
 
     private void handleWelcome(ClientMessage.Welcome accepted) {
-        if (accepted.version() != ClientMessage.VERSION) {
+        if (accepted.version() < ClientMessage.VERSION_MIN
+                || accepted.version() > ClientMessage.VERSION) {
             end(Failure.REJECTED, "the host speaks version " + accepted.version() + ", not "
-                    + ClientMessage.VERSION);
+                    + ClientMessage.VERSION_MIN + " to " + ClientMessage.VERSION);
             return;
         }
         welcome = accepted;

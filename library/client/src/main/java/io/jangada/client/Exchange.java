@@ -60,7 +60,11 @@ final class Exchange implements Pending {
         latest = null;
         Optional<Host> next = search.next(unanswered.stream().map(Attempt::host).toList());
         if (next.isPresent()) {
-            Attempt attempt = new Attempt(next.get(), route, operation, this);
+            Attempt attempt = new Attempt(next.get(), route,
+                    operation instanceof Operation.Read read
+                            ? new Operation.Read(read.how(), read.body(), patienceNanos)
+                            : operation,
+                    this::answered);
             latest = attempt;
             unanswered.add(attempt);
             after(patienceNanos, () -> passOver(attempt));
@@ -74,12 +78,15 @@ final class Exchange implements Pending {
 
     private void passOver(Attempt slow) {
         patienceNanos *= 2;
+        if (slow.isTimedByHost()) {
+            return; // Its query may be running, and would hold up a second member too.
+        }
         route.avoid(slow.host());
         tryNext();
     }
 
     /** Takes the outcome of an attempt that was not withdrawn. */
-    void answered(Attempt attempt, Outcome outcome) {
+    private void answered(Attempt attempt, Outcome outcome) {
         unanswered.remove(attempt);
         switch (outcome) {
             case Outcome.Opened(long id) -> {
@@ -100,9 +107,9 @@ final class Exchange implements Pending {
         switch (failed.failure()) {
             case EXPIRED ->
                 listener.expired(conclude(new CallResult.Refused(Refusal.UNAVAILABLE, why)));
-            case INVALID, RESULT_LOST ->
+            case INVALID, RESULT_LOST, DENIED ->
                 listener.ended(conclude(new CallResult.Refused(Refusal.INVALID, why)));
-            case NOT_HERE, REFUSED, UNKNOWN, UNREACHABLE, REJECTED -> {
+            case NOT_HERE, REFUSED, UNKNOWN, UNREACHABLE, REJECTED, GROUP_FAILED -> {
                 search.failed(failed.failure(), why);
                 route.avoid(attempt.host());
                 if (attempt == latest) {

@@ -70,11 +70,14 @@ final class Hosts {
         if (connected != null && connected.memberId() == member.memberId()) {
             return connected;
         }
-        if (byAddress.size() >= Placement.HOSTS_MAX && !byAddress.containsKey(member.address())) {
+        return at(member.address());
+    }
+
+    Host at(HostPort address) {
+        if (byAddress.size() >= Placement.HOSTS_MAX && !byAddress.containsKey(address)) {
             forgetOne();
         }
-        return byAddress.computeIfAbsent(member.address(),
-                address -> new Host(address, null, dialer));
+        return byAddress.computeIfAbsent(address, ignored -> new Host(address, null, dialer));
     }
 
     private void forgetOne() {

@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.ClientMessage;
+import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.client.internal.Operation;
+import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsClient;
@@ -30,12 +32,14 @@ import org.jspecify.annotations.Nullable;
  * that blocks needs its own executor. Cancelling a future does not stop its request.
  */
 public final class RaftClient implements AutoCloseable {
-    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+    static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private final IoThreads threads = new IoThreads("raft-client");
     private final FairLimit openCalls;
     private final int openCallsMax;
     private final Duration timeout;
+    private final List<HostPort> seeds;
+    private final Hosts hosts;
     private final Requests requests;
 
     private RaftClient(Builder from) {
@@ -44,7 +48,9 @@ public final class RaftClient implements AutoCloseable {
         timeout = from.timeout;
         Dialer dialer = new Dialer(threads, from.clusterId, from.tls, from.attemptTimeout.toNanos(),
                 from.names);
-        requests = new Requests(dialer, new Hosts(dialer, from.seeds));
+        seeds = from.seeds;
+        hosts = new Hosts(dialer, seeds);
+        requests = new Requests(dialer, hosts);
     }
 
     /**
@@ -70,8 +76,26 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalArgumentException if that time is not positive, or above a year
      */
     public CompletableFuture<CallResult> call(long group, Bytes command, Duration within) {
+        return call(group, command, 1, within);
+    }
+
+    /** As {@link #call(long, Bytes, int, Duration)}, with the client's {@linkplain Builder#timeout timeout}. */
+    public CompletableFuture<CallResult> call(long group, Bytes command, int version) {
+        return call(group, command, version, timeout);
+    }
+
+    /**
+     * As {@link #call(long, Bytes, Duration)}, for a command that only some versions of the program can apply. The hosts refuse it until all
+     * members of the group know {@code version}, and the client repeats it meanwhile.
+     *
+     * @throws IllegalArgumentException if the version is below 1, or the time is out of bounds
+     */
+    public CompletableFuture<CallResult> call(long group, Bytes command, int version,
+            Duration within) {
         requireNonNull(command, "command");
-        return submit(group, within, (remote, ended) -> remote.session().call(command, ended),
+        Arguments.within("version", version, 1, Integer.MAX_VALUE);
+        return submit(group, within,
+                (remote, ended) -> remote.session().call(command, version, ended),
                 result -> result);
     }
 
@@ -93,6 +117,28 @@ public final class RaftClient implements AutoCloseable {
                 requireNonNull(query, "query"));
         return submit(group, within, (remote, ended) -> remote.read(read, ended),
                 RaftClient::answer);
+    }
+
+    /** Administers the groups over this client's connections. Each of its calls has the client's {@linkplain Builder#timeout timeout}. */
+    public AdminClient admin() {
+        return new AdminClient(this, seeds, timeout);
+    }
+
+    /** Sends {@code operation} once, to one host. */
+    CompletableFuture<Outcome> ask(HostPort address, long group, Operation operation,
+            Duration within) {
+        if (threads.loop().inEventLoop()) {
+            throw new IllegalStateException(
+                    "an AdminClient blocks, so a stage of the client's futures must not call it");
+        }
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        return submit(group, within,
+                (remote, ended) -> new SingleAttempt(hosts.at(address), remote.route(), operation,
+                        outcome, ended),
+                result -> outcome.getNow(new Outcome.Failed(Failure.INVALID,
+                        result instanceof CallResult.Refused refused
+                                ? refused.explanation()
+                                : "")));
     }
 
     private static ReadAnswer answer(CallResult result) {

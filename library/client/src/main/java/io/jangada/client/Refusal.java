@@ -3,13 +3,14 @@ package io.jangada.client;
 
 /** The reason why a call or a read was refused. */
 public enum Refusal {
-    /** No host could serve the request before its timeout: hosts were unreachable or busy, or the group had no leader. */
+    /** No host could serve the request before its timeout: hosts were unreachable or busy, the group had no leader or has failed, or
+     * a member does not know the version of the command. */
     UNAVAILABLE,
     /** The timeout has passed, and in the last search each known host said that it does not serve the group. */
     NO_SUCH_GROUP,
     /** The handshake with each known host has failed because of TLS, the cluster ID or the protocol. */
     REJECTED,
-    /** The command, the query or the query's answer is too long, or the query function has thrown an exception. */
+    /** The command, the query or the query's answer is too long, the host's hook has refused the request, or the query function has thrown. */
     INVALID,
     /** The client has too many open calls and reads. */
     OVERLOADED,

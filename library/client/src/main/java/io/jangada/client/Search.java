@@ -25,6 +25,8 @@ final class Search {
     private final List<Failure> failures = new ArrayList<>();
     private int round = 1;
     private boolean isNowhere;
+    /** The words of a host on which the group has failed. The others may only say that they have no leader. */
+    private String groupFailure = "";
     private String explanation = "";
 
     Search(Route route, boolean prefersLeader) {
@@ -61,6 +63,9 @@ final class Search {
     void failed(Failure failure, String why) {
         failures.add(failure);
         isNowhere &= failure == Failure.NOT_HERE;
+        if (failure == Failure.GROUP_FAILED) {
+            groupFailure = why;
+        }
         if (failure != Failure.NOT_HERE || explanation.isEmpty()) {
             explanation = why;
         }
@@ -87,6 +92,9 @@ final class Search {
         return isNowhere
                 ? new CallResult.Refused(Refusal.NO_SUCH_GROUP,
                         "no known host serves group " + route.group())
-                : new CallResult.Refused(Refusal.UNAVAILABLE, explanation);
+                : new CallResult.Refused(Refusal.UNAVAILABLE,
+                        groupFailure.isEmpty() || groupFailure.equals(explanation)
+                                ? explanation
+                                : groupFailure + "; " + explanation);
     }
 }

@@ -54,8 +54,8 @@ class ClientServiceTest {
 
         assertRefused(hosts.closing(RaftClient.builder(8, List.of(address)).open()).call(1, ADD),
                 Refusal.REJECTED, "cluster 7, not 8");
-        assertRejected(raw().send(new ClientMessage.Hello(2, 3, 7)),
-                "version 1, the client 2 to 3");
+        assertRejected(raw().send(new ClientMessage.Hello(3, 4, 7)),
+                "version 1 to 2, the client 3 to 4");
     }
 
     @Test

@@ -20,7 +20,12 @@ final class RawClient implements AutoCloseable {
     private final EmbeddedChannel codec = new EmbeddedChannel();
 
     RawClient(HostPort address) throws IOException {
-        socket = new Socket(address.host(), address.port());
+        this(new Socket(address.host(), address.port()));
+    }
+
+    /** With an accepted socket, a test plays the host. */
+    RawClient(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setTcpNoDelay(true);
         Frames.addTo(codec.pipeline(), Frames.MESSAGE_BYTES_MAX);
     }

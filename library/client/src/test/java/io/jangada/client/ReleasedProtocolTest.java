@@ -20,6 +20,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class ReleasedProtocolTest {
         samples.put("opened", new ClientMessage.Reply(4,
                 new Placement(1, Placement.stampOf(HOSTS), HOSTS), new Outcome.Opened(7)));
         samples.put("done", new ClientMessage.Reply(4, Placement.NONE, new Outcome.Done(9, BODY)));
-        for (Failure failure : Failure.values()) {
+        for (Failure failure : EnumSet.range(Failure.NOT_HERE, Failure.REJECTED)) {
             samples.put("failed." + failure,
                     new ClientMessage.Reply(4, Placement.NONE, new Outcome.Failed(failure, "why")));
         }

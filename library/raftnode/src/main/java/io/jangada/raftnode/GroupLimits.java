@@ -55,6 +55,30 @@ public record GroupLimits(int proposalBytesMax, int pendingProposalsMax, int pen
                 applyBatchBytesMax, logBytesMax, appendBytesMax);
     }
 
+    /** These limits with another {@link #pendingProposalsMax}. */
+    public GroupLimits withPendingProposalsMax(int value) {
+        return new GroupLimits(proposalBytesMax, value, pendingReadsMax, applyBatchCountMax,
+                applyBatchBytesMax, logBytesMax, appendBytesMax);
+    }
+
+    /** These limits with another {@link #pendingReadsMax}. */
+    public GroupLimits withPendingReadsMax(int value) {
+        return new GroupLimits(proposalBytesMax, pendingProposalsMax, value, applyBatchCountMax,
+                applyBatchBytesMax, logBytesMax, appendBytesMax);
+    }
+
+    /** These limits with another {@link #applyBatchCountMax}. */
+    public GroupLimits withApplyBatchCountMax(int value) {
+        return new GroupLimits(proposalBytesMax, pendingProposalsMax, pendingReadsMax, value,
+                applyBatchBytesMax, logBytesMax, appendBytesMax);
+    }
+
+    /** These limits with another {@link #applyBatchBytesMax}. */
+    public GroupLimits withApplyBatchBytesMax(long value) {
+        return new GroupLimits(proposalBytesMax, pendingProposalsMax, pendingReadsMax,
+                applyBatchCountMax, value, logBytesMax, appendBytesMax);
+    }
+
     /** These limits with another {@link #logBytesMax}. */
     public GroupLimits withLogBytesMax(long value) {
         return new GroupLimits(proposalBytesMax, pendingProposalsMax, pendingReadsMax,

@@ -13,6 +13,8 @@ public final class HostStatus {
     private final int awake;
     private final int abstaining;
     private final int failed;
+    private final int hung;
+    private final int differing;
 
     HostStatus(Collection<RunningNode<?>> nodes) {
         int groups = 0;
@@ -21,6 +23,8 @@ public final class HostStatus {
         int awake = 0;
         int abstaining = 0;
         int failed = 0;
+        int hung = 0;
+        int differing = 0;
         for (RunningNode<?> node : nodes) {
             GroupStatus status = node.group().status();
             if (node.loop().isStopped()) {
@@ -29,6 +33,8 @@ public final class HostStatus {
             }
             long leader = status.leader();
             groups++;
+            hung += status.hangs() ? 1 : 0;
+            differing += node.comparisons().difference().isPresent() ? 1 : 0;
             leaders += leader == node.group().memberId() ? 1 : 0;
             leaderless += leader == 0 ? 1 : 0;
             awake += status.isAsleep() ? 0 : 1;
@@ -40,6 +46,8 @@ public final class HostStatus {
         this.awake = awake;
         this.abstaining = abstaining;
         this.failed = failed;
+        this.hung = hung;
+        this.differing = differing;
     }
 
     /** The groups that run on this host. */
@@ -72,9 +80,21 @@ public final class HostStatus {
         return failed;
     }
 
+    /** The running groups with {@link GroupProblem#APPLY_HANGS}. */
+    public int hung() {
+        return hung;
+    }
+
+    /** The running groups with {@link GroupProblem#MEMBERS_DIFFER}. */
+    public int differing() {
+        return differing;
+    }
+
     @Override
     public String toString() {
         return "groups=" + groups + " leaders=" + leaders + " leaderless=" + leaderless + " awake="
-                + awake + " abstaining=" + abstaining + " failed=" + failed;
+                + awake + " abstaining=" + abstaining + " failed=" + failed
+                + (hung > 0 ? " hung=" + hung : "")
+                + (differing > 0 ? " differing=" + differing : "");
     }
 }

@@ -25,4 +25,9 @@ public interface MemoryState<R> {
 
     /** Replaces the state with {@code saved}, which {@link #save} returned on some member. */
     void load(Bytes saved);
+
+    /** Whether equal states always give equal bytes in {@link #save}, which is the default: see {@link StateMachine#isComparable}. */
+    default boolean isComparable() {
+        return true;
+    }
 }

@@ -39,6 +39,11 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
     }
 
     @Override
+    public boolean isComparable() {
+        return state.isComparable();
+    }
+
+    @Override
     public AppliedState recover() {
         return AppliedState.NONE;
     }

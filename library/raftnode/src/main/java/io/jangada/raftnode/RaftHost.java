@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -100,6 +101,35 @@ public final class RaftHost implements AutoCloseable {
             throws IOException {
         return new RaftNode<>(
                 Deferred.of(opening.host().get().lifeCycle().startFrom(export, config, machine)));
+    }
+
+    /**
+     * Lets this member go on alone with a group that has lost its majority, while the host's other groups run. <b>The group loses the writes
+     * that {@code plan} names.</b> {@linkplain #stop Stop} the group before this call, and {@link #start} it afterwards with a new state
+     * machine on the same storage. Then {@linkplain Membership#addVoter add} other members. Blocks until the decision is durable.
+     *
+     * <p>Each old member stops with a {@link SupersededException} as soon as it reaches this one. Until then, a majority of old members can
+     * still acknowledge writes, which are lost too.
+     *
+     * @param plan from {@link RaftNode#planRecovery} on this host
+     * @throws IllegalArgumentException if the group runs, or has changed or started again since the plan
+     * @throws IllegalStateException if the host is closed
+     * @throws IOException if the disk fails or is full
+     */
+    public void recover(RecoveryPlan plan) throws IOException {
+        opening.host().get().lifeCycle().recover(plan.plan());
+    }
+
+    /** The node of {@code group}, if it has started since the host opened. It may have stopped. Empty until a prepared host opens. Any thread. */
+    public Optional<RaftNode<?>> node(long group) {
+        return opening.host().peek().flatMap(host -> host.node(group))
+                .map(node -> new RaftNode<>(Deferred.of(node)));
+    }
+
+    /** The numbers of the groups that have a {@link #node}, in their order. Any thread. */
+    public List<Long> startedGroups() {
+        return opening.host().peek().map(OpenHost::nodes).orElse(List.of()).stream()
+                .map(node -> node.group().id()).sorted().toList();
     }
 
     /**

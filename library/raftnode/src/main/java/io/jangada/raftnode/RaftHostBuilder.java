@@ -17,9 +17,9 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -282,8 +282,8 @@ public final class RaftHostBuilder {
                         limits(snapshotBytesPerSecondMax)),
                 version, applyThreads, balancesLeaders, tracing, metrics, chosenLoops, chosenRandom,
                 machine -> machine instanceof SessionStateMachine<?> sessions
-                        ? sessions.idleMax()
-                        : Duration.ZERO);
+                        ? Optional.of(sessions.setup().hosted())
+                        : Optional.empty());
     }
 
     private static TcpLimits limits(long snapshotBytesPerSecondMax) {

@@ -12,6 +12,7 @@ import io.jangada.raftnode.host.Deferred;
 import io.jangada.raftnode.host.RunningNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ public final class RaftNode<R> {
      *     {@link GroupLimits#proposalBytesMax}
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command) {
-        return running.get().propose(command);
+        return propose(command, 1);
     }
 
     /**
@@ -68,7 +69,32 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if the command is too large
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
-        return running.get().propose(command, version);
+        return running.get().commands().propose(command, version, 0);
+    }
+
+    /**
+     * Proposes a command that this member has decided on as the leader of {@code term}: see {@link RaftObserver#leadershipBegan}. It is never
+     * forwarded. If the group applies it, its entry has that term, and no entry of a later leader comes before it. If this member does not
+     * lead in that term, it refuses the command as {@link DropReason#LEADER_CHANGED}. Otherwise like {@link #propose(Bytes)}.
+     *
+     * @throws IllegalArgumentException if the term is below 1, or the command is too large
+     */
+    public CompletableFuture<ProposalResult<R>> proposeAsLeader(Bytes command, long term) {
+        return proposeAsLeader(command, term, 1);
+    }
+
+    /** Like {@link #proposeAsLeader(Bytes, long)}, for a command that needs {@code version}: see {@link #propose(Bytes, int)}. */
+    public CompletableFuture<ProposalResult<R>> proposeAsLeader(Bytes command, long term,
+            int version) {
+        if (term < 1) {
+            throw new IllegalArgumentException("term is " + term + ", below 1");
+        }
+        return running.get().commands().propose(command, version, term)
+                .thenApply(result -> result instanceof ProposalResult.Refused<R> refused
+                        && refused.reason() == DropReason.LEADER_CHANGED
+                                ? new ProposalResult.Refused<>(refused.reason(), false,
+                                        refused.leader())
+                                : result);
     }
 
     /**
@@ -173,6 +199,9 @@ public final class RaftNode<R> {
      * acknowledged write that this member has stored. It may also have writes whose outcome was unknown. It has no refused ones,
      * unless this member was cut off together with a leader that was replaced, and has heard of no new one.
      *
+     * <p>It also works after a failure has stopped the group. A state machine with its own storage then gets calls of
+     * {@link StateMachine#recover} and {@link StateMachine#snapshot}, so keep that storage open until the export ends.
+     *
      * @param file on the host's {@linkplain RaftHostBuilder#disk disk}. It appears, or is replaced, once it is complete and durable. Do not
      *     export to one file twice at the same time
      * @return completed by a background thread, however long the writing takes. It fails with an {@link IOException} if the file cannot be
@@ -180,6 +209,34 @@ public final class RaftNode<R> {
      */
     public CompletableFuture<GroupExport> export(Path file) {
         return running.get().export(file);
+    }
+
+    /**
+     * Checks that the group has lost its majority, and says what {@link RaftHost#recover} would lose. It changes nothing. Start the group on
+     * all survivors first. The check takes three election timeouts, the proposal timeout, and up to 3 s more.
+     *
+     * @return completed by the group's loops. It fails with an {@link IllegalStateException} if the group still has a majority, if another
+     *     survivor should recover it, if this member has no state, or if the group stops
+     */
+    public CompletableFuture<RecoveryPlan> planRecovery() {
+        return running.get().planRecovery().thenApply(RecoveryPlan::new);
+    }
+
+    /**
+     * Compares the states of all members after the last entry of this member's log. Each takes a snapshot there, and computes its checksum in
+     * the background. A difference only means something if the state machine {@linkplain StateMachine#isComparable writes equal states
+     * alike}. Under load, call this on the leader: the others may be ahead of a follower.
+     *
+     * @param within how long to wait for the members
+     * @return completed by the node loop. It fails with an {@link IllegalStateException} if the group stops, or this member has no state yet
+     * @throws IllegalArgumentException if {@code within} is not positive, or above a year
+     */
+    public CompletableFuture<StateComparison> compareMembers(Duration within) {
+        if (!within.isPositive() || within.toDays() > 365) {
+            throw new IllegalArgumentException(
+                    "within is " + within + ", not from 1 ns to 365 days");
+        }
+        return running.get().comparisons().compare(within);
     }
 
     /**
@@ -202,6 +259,11 @@ public final class RaftNode<R> {
     /** The current status of this member in the group. This call is cheap. */
     public RaftStatus status() {
         return running.get().status();
+    }
+
+    /** The status, the followers' lag and last contact, and what is wrong with this member. This call is cheap, and wakes no group. */
+    public GroupDetails details() {
+        return running.get().details();
     }
 
     /**
@@ -258,12 +320,7 @@ public final class RaftNode<R> {
         return running.get().stop();
     }
 
-    /** Proposes a command that carries this member's time of day. */
-    CompletableFuture<ProposalResult<R>> proposeTimed(Bytes command) {
-        return running.get().proposeTimed(command);
-    }
-
-    /** For {@code GroupInternals}, and for tests. */
+    /** For sessions, {@code GroupInternals} and tests. */
     RunningNode<R> running() {
         return running.get();
     }

@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.RoleName;
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import java.time.Duration;
@@ -23,6 +24,21 @@ public interface RaftObserver {
 
     /** This member's role has changed. Node loop. */
     default void roleChanged(RoleName role, long term) {}
+
+    /**
+     * This member leads in {@code term}, and its state machine has applied all entries of earlier terms. Begin the work of a leader now, and
+     * propose its commands with {@link RaftNode#proposeAsLeader(Bytes, long)}. Node loop.
+     */
+    default void leadershipBegan(long term) {}
+
+    /**
+     * The leadership of {@link #leadershipBegan} has ended, also by a stop or a failure. A member that is cut off or paused learns this late,
+     * so another member may already lead. Node loop.
+     */
+    default void leadershipEnded(long term) {}
+
+    /** A {@linkplain RaftNode#compareMembers comparison} that this member has made has found different states. Node loop. */
+    default void membersDiffer(StateComparison comparison) {}
 
     /**
      * The membership has changed. Called by the apply loop, after the state machine has received

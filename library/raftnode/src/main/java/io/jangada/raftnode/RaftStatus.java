@@ -28,7 +28,7 @@ public record RaftStatus(long memberId, long leader, long term, RoleName role, l
         long applied, EntryId last, long firstIndex, ConfState confState, int pendingProposals,
         int pendingReads, boolean votes, boolean stopped) {
 
-    /** Whether this member leads. */
+    /** Whether this member leads. A member that has stopped does not. */
     public boolean isLeader() {
         return role == RoleName.LEADER;
     }

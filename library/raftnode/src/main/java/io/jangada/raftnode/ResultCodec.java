@@ -16,4 +16,19 @@ public interface ResultCodec<R> {
 
     /** Decodes a result that is equal to the one given to {@link #encode}. */
     R decode(Bytes encoded);
+
+    /** The codec for results that are bytes already. */
+    static ResultCodec<Bytes> bytes() {
+        return new ResultCodec<>() {
+            @Override
+            public Bytes encode(Bytes result) {
+                return result;
+            }
+
+            @Override
+            public Bytes decode(Bytes encoded) {
+                return encoded;
+            }
+        };
+    }
 }

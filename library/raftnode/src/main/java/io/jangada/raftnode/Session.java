@@ -30,7 +30,7 @@ public final class Session<R> {
         this.node = node;
         this.id = id;
         this.clock = clock;
-        calls = new OpenCalls(id, OPEN_MAX, clock);
+        calls = new OpenCalls(id, node.running().commands().firstCallNumber(), OPEN_MAX, clock);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class Session<R> {
     /** Opens a session through {@code node}. The apply loop completes the future. */
     public static <R> CompletableFuture<SessionOpening<R>> open(
             RaftNode<SessionAnswer<R>> node, InstantSource clock) {
-        return node.proposeTimed(new SessionCommand.Open(clock.millis()).encode())
+        return node.running().commands().open(clock.millis())
                 .thenApply(result -> switch (result) {
                     case ProposalResult.Applied<SessionAnswer<R>> applied ->
                         new SessionOpening.Opened<>(
@@ -70,7 +70,12 @@ public final class Session<R> {
      * @throws IllegalStateException if {@link #OPEN_MAX} calls are open
      */
     public SessionCall<R> call(Bytes command) {
-        return new SessionCall<>(node, calls, calls.open(), command);
+        return call(command, 1);
+    }
+
+    /** Like {@link #call(Bytes)}, for a command that needs {@code version} of the program: see {@link RaftNode#propose(Bytes, int)}. */
+    public SessionCall<R> call(Bytes command, int version) {
+        return new SessionCall<>(node, calls, calls.open(), command, version);
     }
 
     /**
@@ -78,7 +83,8 @@ public final class Session<R> {
      * apply loop completes the future.
      */
     public CompletableFuture<ProposalResult<Boolean>> renew() {
-        return alive(node.proposeTimed(new SessionCommand.Renew(id, clock.millis()).encode()));
+        return alive(node.running().commands()
+                .proposeInSession(new SessionCommand.Renew(id, clock.millis()).encode(), 1));
     }
 
     /**

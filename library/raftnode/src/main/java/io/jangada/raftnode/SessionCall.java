@@ -19,6 +19,7 @@ public final class SessionCall<R> {
     private final OpenCalls calls;
     private final long number;
     private final Bytes command;
+    private final int version;
     /**
      * Whether an earlier attempt ended as unknown, so that its command may have been applied. Any
      * attempt sets it.
@@ -28,11 +29,13 @@ public final class SessionCall<R> {
     /** The final result, or null. The attempt that ends the call writes it; any thread reads it. */
     private volatile @Nullable SessionResult<R> ended;
 
-    SessionCall(RaftNode<SessionAnswer<R>> ownNode, OpenCalls calls, long number, Bytes command) {
+    SessionCall(RaftNode<SessionAnswer<R>> ownNode, OpenCalls calls, long number, Bytes command,
+            int version) {
         this.ownNode = ownNode;
         this.calls = calls;
         this.number = number;
         this.command = command;
+        this.version = version;
     }
 
     /**
@@ -52,7 +55,8 @@ public final class SessionCall<R> {
         if (before != null) {
             return CompletableFuture.completedFuture(before);
         }
-        var attempt = node.proposeTimed(calls.encode(number, command));
+        var attempt = node.running().commands().proposeInSession(calls.encode(number, command),
+                version);
         attempts.incrementAndGet();
         return attempt.thenApply(result -> {
             boolean others = attempts.decrementAndGet() > 0;
@@ -80,7 +84,7 @@ public final class SessionCall<R> {
                         new SessionResult.Applied<>(value));
                 case SessionAnswer.Expired<R>() -> end(new SessionResult.Expired<>(
                         others || open.get()));
-                // Another attempt has received the result, or the caller has abandoned the call.
+                // Another attempt has received the result, the caller has abandoned the call, or the operator has skipped it.
                 case SessionAnswer.Forgotten<R>() -> end(
                         new SessionResult.Unknown<>(UnknownCause.ABANDONED, 0));
                 case SessionAnswer.Alive<R> ignored -> throw misread(ignored);

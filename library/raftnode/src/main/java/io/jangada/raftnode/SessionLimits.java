@@ -4,8 +4,8 @@ package io.jangada.raftnode;
 import java.time.Duration;
 
 /**
- * The limits of a session table. They must be the same on all members, because they decide which
- * sessions and results a member drops. Immutable.
+ * The limits of a session table. The log carries them, so you can change them with a rolling restart. A group uses the
+ * limits of the member through which its latest session was opened. Immutable.
  *
  * @param countMax the number of sessions; a new one replaces the session that was idle longest
  * @param bytesMax the size of the kept results, plus 64 bytes for each result and each session;
@@ -24,5 +24,20 @@ public record SessionLimits(int countMax, long bytesMax, Duration idleMax) {
             throw new IllegalArgumentException("limits below 1: countMax " + countMax
                     + ", bytesMax " + bytesMax + ", idleMax " + idleMax);
         }
+    }
+
+    /** These limits with another {@link #countMax}. */
+    public SessionLimits withCountMax(int value) {
+        return new SessionLimits(value, bytesMax, idleMax);
+    }
+
+    /** These limits with another {@link #bytesMax}. */
+    public SessionLimits withBytesMax(long value) {
+        return new SessionLimits(countMax, value, idleMax);
+    }
+
+    /** These limits with another {@link #idleMax}. */
+    public SessionLimits withIdleMax(Duration value) {
+        return new SessionLimits(countMax, bytesMax, value);
     }
 }

@@ -10,6 +10,7 @@ import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.sessions.ChangedRows;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionRows;
+import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.SessionTable;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,9 +20,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A state machine that applies each call of a {@link Session} exactly once, however often a client
@@ -32,6 +33,8 @@ import java.util.List;
  * <p>The wrapped state machine gets one command at a time. If it has its own storage, it must be a {@link StagedStateMachine}, which stores
  * its state and the table in one atomic write.
  *
+ * <p>If the group has run without sessions, call {@link #addedInVersion}.
+ *
  * <p>Threads: see {@link StateMachine}.
  *
  * @param <R> the result of the wrapped state machine
@@ -40,7 +43,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final StateMachine<R> machine;
     private final ResultCodec<R> codec;
     private final SessionTable table;
-    private final Duration idleMax;
+    private final SessionSetup setup;
     private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
     /** The position of a state machine in memory, which does not see every entry. */
     private AppliedState at = AppliedState.NONE;
@@ -50,24 +53,44 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     /**
      * Wraps {@code machine}.
      *
-     * @param limits the same on all members
+     * @param limits become those of the group when a session opens through this member
      * @throws IllegalArgumentException if {@code machine} keeps its state in a storage of its
      *     own and is not a {@link StagedStateMachine}
      */
     public SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec,
             SessionLimits limits) {
+        this(machine, codec, new SessionSetup(limits, 0));
+    }
+
+    private SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec, SessionSetup setup) {
         if (machine.isPersistent() && !(machine instanceof StagedStateMachine)) {
             throw new IllegalArgumentException("the state machine behind the sessions has a storage"
                     + " of its own; sessions need one in memory, or a StagedStateMachine");
         }
         this.machine = machine;
         this.codec = codec;
-        table = new SessionTable(limits);
-        idleMax = limits.idleMax();
+        this.setup = setup;
+        table = new SessionTable(setup.limits());
     }
 
-    Duration idleMax() {
-        return idleMax;
+    /**
+     * Returns a state machine like this one, for a group that has run without sessions. It keeps that group's commands and snapshots, and
+     * works beside members that have no sessions yet. {@linkplain #plain Plain} commands go on during the upgrade; sessions open once all
+     * members know {@code version}. Keep this call for the life of the group, and give its result directly to the host.
+     *
+     * @param version the first {@linkplain RaftHostBuilder#version version} of the program that has the sessions
+     * @throws IllegalArgumentException if it is below 2
+     */
+    public SessionStateMachine<R> addedInVersion(int version) {
+        if (version < 2) {
+            throw new IllegalArgumentException("version is " + version
+                    + ", below 2: the program without sessions has at least version 1");
+        }
+        return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
+    }
+
+    SessionSetup setup() {
+        return setup;
     }
 
     /** Encodes a command that belongs to no session. Each proposal of it is applied. */
@@ -86,7 +109,16 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     }
 
     @Override
+    public boolean isComparable() {
+        return machine.isComparable();
+    }
+
+    @Override
     public AppliedState recover() throws IOException {
+        if (setup.isAdded() && !setup.isHosted()) {
+            throw new IllegalStateException(
+                    "give the result of addedInVersion directly to the host, without another state machine around it");
+        }
         isLoaded = false;
         return machine.recover();
     }
@@ -99,9 +131,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public List<SessionAnswer<R>> apply(List<Command> batch) {
-        return machine instanceof StagedStateMachine<R> staged
+        List<SessionAnswer<R>> answers = machine instanceof StagedStateMachine<R> staged
                 ? stageAndCommit(staged, batch)
                 : oneByOne.apply(batch, this::applyOne);
+        setup.publish(table);
+        return answers;
     }
 
     /* A command that fails may have staged half of its effects, so the whole batch fails with it. */
@@ -135,7 +169,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     }
 
     private SessionAnswer<R> applyOne(Command command) {
-        SessionAnswer<R> answer = SessionCommand.decode(command.data())
+        SessionAnswer<R> answer = setup.fromLog(command.data())
                 .map(decoded -> answer(command.id(), decoded))
                 .orElseGet(SessionAnswer.Malformed::new);
         at = new AppliedState(command.id(), at.confState());
@@ -143,6 +177,12 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     }
 
     private SessionAnswer<R> answer(EntryId id, SessionCommand command) {
+        if (!table.hasRules() && (command instanceof SessionCommand.Open
+                || command instanceof SessionCommand.Renew
+                || command instanceof SessionCommand.Call)) {
+            table.adoptLimits(); // Release 11432c9b has proposed this entry.
+            setup.configuredTo(id.index());
+        }
         return switch (command) {
             case SessionCommand.Plain(Bytes body) -> new SessionAnswer.Answered<>(
                     applyNow(id, body));
@@ -159,16 +199,27 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                 yield new SessionAnswer.Expired<>();
             }
             case SessionCommand.Call call -> answer(id, call);
+            case SessionCommand.WithLimits(SessionCommand next, SessionLimits limits) -> {
+                if (table.isUsed() && !table.hasRules()) {
+                    setup.configuredTo(id.index());
+                }
+                table.limit(limits);
+                yield answer(id, next);
+            }
+            case SessionCommand.Skipped call -> {
+                table.skip(call);
+                yield new SessionAnswer.Forgotten<>();
+            }
         };
     }
 
     private SessionAnswer<R> answer(EntryId id, SessionCommand.Call call) {
         SessionTable.Entry session = table.use(call.session(), call.millis());
-        if (session == null) {
+        if (session == null || session.isAnothers(call.number())) {
             return new SessionAnswer.Expired<>();
         }
         table.forget(session, call.firstOpen());
-        if (session.isForgotten(call.number())) {
+        if (session.isForgotten(call.number()) || table.skips(call)) {
             return new SessionAnswer.Forgotten<>();
         }
         Bytes kept = session.answer(call.number());
@@ -203,7 +254,13 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         if (isPersistent()) {
             return machine.snapshot();
         }
+        if (setup.isAdded() && !table.isUsed()) {
+            return new Both(at, Bytes.EMPTY, machine.snapshot()); // A member without sessions may need it.
+        }
         ByteArrayOutputStream sessions = new ByteArrayOutputStream();
+        if (setup.isAdded()) {
+            sessions.writeBytes(SessionSetup.MARK.toByteArray());
+        }
         try {
             table.writeTo(new DataOutputStream(sessions));
         } catch (IOException e) {
@@ -215,16 +272,32 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     @Override
     public void restore(AppliedState state, InputStream in) throws IOException {
         at = state;
-        isLoaded = false;
-        if (!isPersistent()) {
-            table.readFrom(new DataInputStream(in));
+        unload();
+        machine.restore(state, isPersistent() ? in : restoreTable(in));
+    }
+
+    /** Returns the rest of the snapshot. */
+    private InputStream restoreTable(InputStream in) throws IOException {
+        Optional<InputStream> bare = setup.isAdded()
+                ? SessionSetup.unlessMarked(in)
+                : Optional.empty();
+        if (bare.isPresent()) {
+            return bare.get();
         }
-        machine.restore(state, in);
+        table.readFrom(new DataInputStream(in));
+        setup.publish(table);
+        return in;
+    }
+
+    private void unload() throws IOException {
+        isLoaded = false;
+        new SessionRows().loadInto(table);
+        setup.publish(table);
     }
 
     @Override
     public void restoreFiles(AppliedState state, Path directory) throws IOException {
-        isLoaded = false;
+        unload();
         machine.restoreFiles(state, directory);
     }
 

@@ -110,4 +110,13 @@ public interface StateMachine<R> {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement restoreFiles");
     }
+
+    /**
+     * Whether equal states always give equal bytes in {@link StateSnapshot#writeTo}. If so, the leader {@linkplain RaftNode#compareMembers
+     * compares the members} after each of its snapshots, and each member then writes its whole state once more. The default is true for a
+     * state in memory. The thread that starts the group calls this.
+     */
+    default boolean isComparable() {
+        return !isPersistent();
+    }
 }

@@ -50,7 +50,8 @@ final class DiskGroup {
         leader = peers.stream().filter(Peer::leads).findFirst().orElseThrow();
         lagging = peers.get((int) leader.id % peers.size());
         session = ((SessionOpening.Opened<Integer>) result(Session.open(leader.node()))).session();
-        result(session.call(Bytes.utf8("a")).propose());
+        result(leader.node()
+                .propose(new SessionCommand.Call(session.id(), 1, 1, 0, Bytes.utf8("a")).encode()));
         await(() -> lagging.journal.lines.size() == 1);
         result(lagging.node().takeSnapshot());
         hub.isolate(lagging.id);

@@ -111,7 +111,10 @@ class StoredSessionsTest {
         machine.apply(List.of(open(1), call(2, 3, "a")));
 
         assertThat(journal.rows).isEqualTo(Map.of(numbers(0), numbers(1, 9, 2), numbers(1),
-                numbers(3, 9, 2), numbers(1, 3), Bytes.utf8("1")));
+                numbers(3, 9, 2), numbers(1, 3), Bytes.utf8("1"), numbers(-1),
+                numbers(1, Long.MIN_VALUE / 2, 0), numbers(-1, 1),
+                Bytes.wrap(ByteBuffer.allocate(25).putInt(TIGHT.countMax())
+                        .putLong(TIGHT.bytesMax()).putLong(TIGHT.idleMax().toMillis()).array())));
     }
 
     @Test

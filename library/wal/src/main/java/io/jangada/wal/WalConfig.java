@@ -36,4 +36,19 @@ public record WalConfig(long segmentBytes, int recordBytesMax, int batchBytesMax
                     name + " is " + value + ", not in [" + min + ", " + max + "]");
         }
     }
+
+    /** This configuration with another {@link #segmentBytes}. */
+    public WalConfig withSegmentBytes(long value) {
+        return new WalConfig(value, recordBytesMax, batchBytesMax);
+    }
+
+    /** This configuration with another {@link #recordBytesMax}. */
+    public WalConfig withRecordBytesMax(int value) {
+        return new WalConfig(segmentBytes, value, batchBytesMax);
+    }
+
+    /** This configuration with another {@link #batchBytesMax}. */
+    public WalConfig withBatchBytesMax(int value) {
+        return new WalConfig(segmentBytes, recordBytesMax, value);
+    }
 }

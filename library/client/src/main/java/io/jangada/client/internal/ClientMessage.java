@@ -6,8 +6,10 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
 
 /** A message between a client and a host. A later version may add fields at the end of each kind. Immutable. */
 public sealed interface ClientMessage {
-    /** The version of this protocol. */
-    int VERSION = 1;
+    /** The version of release 11432c9b. */
+    int VERSION_MIN = 1;
+    /** The latest version. It adds the versions of commands, the patience of reads, administration, and two failures. */
+    int VERSION = 2;
 
     /** Writes the fields that follow the tag. */
     void write(FieldWriter out);

@@ -21,7 +21,11 @@ public enum Failure {
     /** The client has not sent the request, because it has no connection. */
     UNREACHABLE(7),
     /** The client has not sent the request, because one end has rejected the other in the handshake. */
-    REJECTED(8);
+    REJECTED(8),
+    /** A failure has stopped the group on the host; since version 2. */
+    GROUP_FAILED(9),
+    /** The caller may not administer the host; since version 2. */
+    DENIED(10);
 
     private final int code;
 

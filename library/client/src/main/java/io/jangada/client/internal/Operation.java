@@ -17,16 +17,24 @@ public sealed interface Operation {
     /** Writes a byte for the kind, and the fields. */
     void write(FieldWriter out);
 
+    /** Whether a host of {@link ClientMessage#VERSION_MIN} would mishandle this operation. */
+    default boolean needsLatestVersion() {
+        return this instanceof Admin || (this instanceof Call call && call.version() > 1);
+    }
+
     /** Reads the bytes of {@link #write}. */
     static Operation read(FieldReader in) {
         int kind = in.int8();
         return switch (kind) {
             case 1 -> new Open();
-            case 2 -> new Call(in.int64(), in.int64(), in.int64(), in.sizedBytes());
-            case 3 -> new Read(Consistency.LINEARIZABLE, in.sizedBytes());
+            case 2 -> new Call(in.int64(), in.int64(), in.int64(), in.sizedBytes(),
+                    in.hasMore() ? in.int32() : 1);
+            case 3 ->
+                new Read(Consistency.LINEARIZABLE, in.sizedBytes(), in.hasMore() ? in.int64() : 0);
             case 4 -> new Read(
                     new Consistency.Stale(in.int64(), Duration.ofSeconds(in.int64(), in.int32())),
-                    in.sizedBytes());
+                    in.sizedBytes(), in.hasMore() ? in.int64() : 0);
+            case 5 -> new Admin(in.sizedBytes());
             default -> throw new MalformedFieldException("the unknown operation " + kind);
         };
     }
@@ -45,16 +53,30 @@ public sealed interface Operation {
     }
 
     /** Applies the command {@code number} of a session. The client will not repeat a command below {@code firstOpen}. */
-    record Call(long session, long number, long firstOpen, Bytes body) implements Operation {
+    record Call(long session, long number, long firstOpen, Bytes body,
+            int version) implements Operation {
+        /** A command that every version of the program knows. */
+        public Call(long session, long number, long firstOpen, Bytes body) {
+            this(session, number, firstOpen, body, 1);
+        }
+
         @Override
         public void write(FieldWriter out) {
             out.int8(2).int64(session);
             out.int64(number).int64(firstOpen).sizedBytes(body);
+            if (version > 1) {
+                out.int32(version);
+            }
         }
     }
 
-    /** Runs a query. */
-    record Read(Consistency how, Bytes body) implements Operation {
+    /** Runs a query. If it has not begun after {@code patienceNanos}, the host refuses it, and never runs it. */
+    record Read(Consistency how, Bytes body, long patienceNanos) implements Operation {
+        /** A query that waits as long as the group lets it. */
+        public Read(Consistency how, Bytes body) {
+            this(how, body, 0);
+        }
+
         @Override
         public void write(FieldWriter out) {
             switch (how) {
@@ -63,6 +85,17 @@ public sealed interface Operation {
                     out.int8(4).int64(minIndex).int64(lag.toSeconds()).int32(lag.toNanosPart());
             }
             out.sizedBytes(body);
+            if (patienceNanos > 0) {
+                out.int64(patienceNanos);
+            }
+        }
+    }
+
+    /** Runs an encoded {@link AdminCall}. So a host can refuse the call of a later release, and keep the connection. */
+    record Admin(Bytes body) implements Operation {
+        @Override
+        public void write(FieldWriter out) {
+            out.int8(5).sizedBytes(body);
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the groups of a host to each {@code RaftClient}, on a port of its own. Open one on every host, and {@linkplain #serve add} each
- * group after its start. A client that can connect may call and read all these groups. Thread-safe.
+ * group after its start. Without a {@link ClientHook}, a client that can connect may call and read all these groups. Thread-safe.
  */
 public final class ClientService implements AutoCloseable {
     private final IoThreads threads;
@@ -56,8 +56,16 @@ public final class ClientService implements AutoCloseable {
      */
     public <R> void serve(RaftNode<SessionAnswer<R>> node, ResultCodec<R> results,
             Function<Bytes, Bytes> queries) {
+        serve(node, results, queries,
+                command -> Admission.propose(command.body(), command.version()));
+    }
+
+    /** Like {@link #serve(RaftNode, ResultCodec, Function)}, but {@code hook} sees each command and query first. */
+    public <R> void serve(RaftNode<SessionAnswer<R>> node, ResultCodec<R> results,
+            Function<Bytes, Bytes> queries, ClientHook hook) {
         groups.add(new ServedGroup<>(requireNonNull(node, "node"),
-                requireNonNull(results, "results"), requireNonNull(queries, "queries")));
+                requireNonNull(results, "results"), requireNonNull(queries, "queries"),
+                requireNonNull(hook, "hook"), threads.loop()));
     }
 
     /** Stops serving {@code group}, if it is served. Open requests go on; clients send further ones to other hosts. */
@@ -81,6 +89,7 @@ public final class ClientService implements AutoCloseable {
         private final RaftHost host;
         private final HostPort listen;
         private @Nullable PeerTls tls;
+        private @Nullable AdminAccess admin;
         private @Nullable Function<Member, HostPort> addresses;
         private int messageBytesMax = 1 << 20;
         private int connectionsMax = 1_024;
@@ -107,6 +116,12 @@ public final class ClientService implements AutoCloseable {
             return this;
         }
 
+        /** Lets these callers administer all groups of the host, with an {@code AdminClient} or {@code jangada groups}; by default, nobody. */
+        public Builder admin(AdminAccess value) {
+            admin = requireNonNull(value, "admin");
+            return this;
+        }
+
         /** The longest command, query or result; by default 1 MiB, at most 64 MiB. Use the same value on all hosts. */
         public Builder messageBytesMax(int value) {
             messageBytesMax = Arguments.within("messageBytesMax", value, 1,
@@ -130,8 +145,14 @@ public final class ClientService implements AutoCloseable {
          * Begins to listen. Blocks.
          *
          * @throws IOException if the address is unknown or in use, or a file for TLS is missing or invalid
+         * @throws IllegalArgumentException if {@link #admin} names certificates, but {@link #tls} demands none
          */
         public ClientService open() throws IOException {
+            if (admin != null && admin.needsCertificates()
+                    && (tls == null || !tls.trust().provesDialers())) {
+                throw new IllegalArgumentException(
+                        "admin names certificates, but the service demands none: call tls with PeerTls.mutual");
+            }
             ServiceSettings settings = new ServiceSettings(host.clusterId(), host.memberId(),
                     tls != null,
                     messageBytesMax, connectionsMax, openCallsMax);
@@ -145,7 +166,9 @@ public final class ClientService implements AutoCloseable {
                         ? null
                         : TlsContexts.open(tls, threads.blocking(), InstantSource.system());
                 ServicePort port = new ServicePort(
-                        new ServiceParts(settings, threads, groups, warnings), contexts);
+                        new ServiceParts(settings, threads, groups,
+                                new Administration(host, admin, known, warnings), warnings),
+                        contexts);
                 return new ClientService(threads, groups, port.listen(listen));
             } catch (IOException | RuntimeException e) {
                 threads.close();

@@ -1,10 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.Frames;
+import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.tls.TlsFailure;
@@ -15,8 +18,10 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The host's end of one connection: the handshake, the limits and the replies. Belongs to the service's loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // Failed writes reach exceptionCaught.
@@ -36,6 +41,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private final ByteBudget answers;
     private final FairLimit calls;
     private State state = State.NEW;
+    private int version;
+    private @Nullable Caller caller;
     private int openCount;
     private boolean isSignalScheduled;
 
@@ -74,15 +81,18 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         if (settings.requiresTls() && channel.pipeline().get(SslHandler.class) == null) {
             reject("the host speaks TLS, but the client does not");
         } else if (hello.versionMin() > ClientMessage.VERSION
-                || hello.versionMax() < ClientMessage.VERSION) {
-            reject("the host speaks version " + ClientMessage.VERSION + ", the client "
+                || hello.versionMax() < ClientMessage.VERSION_MIN) {
+            reject("the host speaks version " + ClientMessage.VERSION_MIN + " to "
+                    + ClientMessage.VERSION + ", the client "
                     + hello.versionMin() + " to " + hello.versionMax());
         } else if (hello.clusterId() != settings.clusterId()) {
             reject("the host belongs to cluster " + Long.toHexString(settings.clusterId())
                     + ", not " + Long.toHexString(hello.clusterId()));
         } else {
             state = State.ACCEPTED;
-            Frames.send(channel, new ClientMessage.Welcome(ClientMessage.VERSION,
+            version = Math.min(hello.versionMax(), ClientMessage.VERSION);
+            caller = Caller.of(channel);
+            Frames.send(channel, new ClientMessage.Welcome(version,
                     settings.memberId(), settings.messageBytesMax()));
         }
     }
@@ -99,7 +109,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
             reply(request, NO_MEMORY);
         } else {
             openCount++;
-            parts.groups().run(request).thenAccept(outcome -> {
+            run(request, requireNonNull(caller)).thenAccept(outcome -> {
                 Outcome admitted = admit(request, outcome);
                 parts.threads().maybeExecute(() -> {
                     openCount--;
@@ -109,6 +119,12 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
                 });
             });
         }
+    }
+
+    private CompletableFuture<Outcome> run(ClientMessage.Request request, Caller from) {
+        return request.operation() instanceof Operation.Admin admin
+                ? parts.administration().run(request.group(), admin, from)
+                : parts.groups().run(request, from);
     }
 
     @Override
@@ -121,7 +137,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     /** Takes the memory for an answer, or drops the answer. The thread that made the answer calls this, before it makes the next. */
     private Outcome admit(ClientMessage.Request request, Outcome outcome) {
         int bytes = valueBytes(outcome);
-        if (bytes > settings.messageBytesMax()) {
+        if (bytes > settings.messageBytesMax()
+                && !(request.operation() instanceof Operation.Admin)) {
             return ServedGroup.undeliverable(request.operation(),
                     "the result has " + bytes + " bytes, more than " + settings.messageBytesMax());
         }
@@ -142,8 +159,15 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         }
         Frames.send(channel,
                 new ClientMessage.Reply(request.id(), parts.groups().placement(request, outcome),
-                        outcome))
+                        forClient(outcome)))
                 .addListener(ignored -> answers.release(request.group(), bytes));
+    }
+
+    private Outcome forClient(Outcome outcome) {
+        return version == ClientMessage.VERSION_MIN && outcome instanceof Outcome.Failed failed
+                && failed.failure() == Failure.GROUP_FAILED
+                        ? new Outcome.Failed(Failure.REFUSED, failed.explanation())
+                        : outcome;
     }
 
     /** Netty calls this for a part of a frame too, so a client on a slow link hears from the host while it sends. */

@@ -18,9 +18,15 @@ import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.internal.RemoteSessions;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the operations of clients on one group. A follower serves them too, through its leader, so a client need not reach the leader.
@@ -29,27 +35,34 @@ import java.util.function.Function;
  * @param <R> the state machine's result
  */
 final class ServedGroup<R> {
+    private static final Outcome NOT_BEGUN = new Outcome.Failed(Failure.REFUSED,
+            "the query has not begun in time: the member is busy, or waits for a leader or for entries");
+
     private final RaftNode<SessionAnswer<R>> node;
     private final ResultCodec<R> results;
     private final Function<Bytes, Bytes> queries;
-    private final RemoteSessions sessions;
+    private final ClientHook hook;
+    private final ScheduledExecutorService timers;
+    private final RemoteSessions<SessionAnswer<R>> sessions;
     private List<Member> members = List.of();
     private List<HostAddress> located = List.of();
     private long stamp;
 
     ServedGroup(RaftNode<SessionAnswer<R>> node, ResultCodec<R> results,
-            Function<Bytes, Bytes> queries) {
+            Function<Bytes, Bytes> queries, ClientHook hook, ScheduledExecutorService timers) {
         this.node = node;
         this.results = results;
         this.queries = queries;
-        sessions = GroupInternals.of(node).sessions();
+        this.hook = hook;
+        this.timers = timers;
+        sessions = GroupInternals.sessions(node);
     }
 
     RaftNode<?> node() {
         return node;
     }
 
-    RemoteSessions sessions() {
+    RemoteSessions<?> sessions() {
         return sessions;
     }
 
@@ -65,13 +78,18 @@ final class ServedGroup<R> {
                 clientStamp == stamp ? List.of() : located);
     }
 
-    CompletableFuture<Outcome> run(Operation operation) {
-        CompletableFuture<Outcome> outcome = switch (operation) {
-            case Operation.Open ignored -> propose(sessions.open());
-            case Operation.Call call -> propose(
-                    sessions.call(call.session(), call.number(), call.firstOpen(), call.body()));
-            case Operation.Read read -> read(read);
-        };
+    CompletableFuture<Outcome> run(Operation operation, Caller caller) {
+        CompletableFuture<Outcome> outcome;
+        try {
+            outcome = switch (operation) {
+                case Operation.Open ignored -> outcome(sessions.open());
+                case Operation.Call call -> call(call, caller);
+                case Operation.Read read -> read(read, caller);
+                case Operation.Admin ignored -> invalid("a group takes no calls of administration");
+            };
+        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
+            return invalid("the application has thrown " + thrown);
+        }
         return outcome.exceptionally(wrapped -> undeliverable(operation,
                 "the application has thrown " + wrapped.getCause()));
     }
@@ -83,27 +101,60 @@ final class ServedGroup<R> {
                 : new Outcome.Failed(Failure.INVALID, why);
     }
 
-    private CompletableFuture<Outcome> read(Operation.Read read) {
-        return node
-                .<Bytes>read(read.how(),
-                        () -> requireNonNull(queries.apply(read.body()), "the query's result"))
+    private CompletableFuture<Outcome> read(Operation.Read read, Caller caller) {
+        Optional<String> refusal = hook.refuseQuery(request(caller, read.body(), 1));
+        if (refusal.isPresent()) {
+            return invalid(refusal.get());
+        }
+        // The query or the timer takes the bytes, whichever comes first. So the client may ask another member after the refusal.
+        AtomicReference<@Nullable Bytes> waiting = new AtomicReference<>(read.body());
+        CompletableFuture<Outcome> outcome = node.<Optional<Bytes>>read(read.how(),
+                () -> Optional.ofNullable(waiting.getAndSet(null))
+                        .map(query -> requireNonNull(queries.apply(query), "the query's result")))
                 .thenApply(result -> switch (result) {
-                    case QueryResult.Answered<Bytes>(Bytes value, long index) ->
-                        new Outcome.Done(index, value);
-                    case QueryResult.Refused<Bytes> refused -> refusal(refused.reason());
+                    case QueryResult.Answered<Optional<Bytes>>(Optional<Bytes> value, long index) ->
+                        value.isPresent() ? new Outcome.Done(index, value.get()) : NOT_BEGUN;
+                    case QueryResult.Refused<Optional<Bytes>> refused -> refusal(refused.reason());
                 });
+        if (read.patienceNanos() <= 0) {
+            return outcome;
+        }
+        var timer = timers.schedule(
+                () -> waiting.getAndSet(null) != null && outcome.complete(NOT_BEGUN),
+                read.patienceNanos(), TimeUnit.NANOSECONDS);
+        return outcome.whenComplete((ignored, failure) -> timer.cancel(false));
     }
 
-    private CompletableFuture<Outcome> propose(Bytes command) {
-        if (sessions.isClockFarAhead()) {
-            return CompletableFuture.completedFuture(refusal(DropReason.CLOCK_AHEAD));
+    private CompletableFuture<Outcome> call(Operation.Call call, Caller caller) {
+        if (call.version() > sessions.version()) {
+            return CompletableFuture.completedFuture(refusal(DropReason.OLDER_VERSION));
         }
-        if (command.size() > sessions.proposalBytesMax()) {
-            return CompletableFuture.completedFuture(new Outcome.Failed(Failure.INVALID,
-                    "with its session, the command has " + command.size() + " bytes, more than "
-                            + sessions.proposalBytesMax()));
+        Admission admission = requireNonNull(
+                hook.admit(request(caller, call.body(), Math.max(1, call.version()))),
+                "the hook's result");
+        if (admission.refusal().isPresent()) {
+            return invalid(admission.refusal().get());
         }
-        return node.propose(command).thenApply(result -> switch (result) {
+        Bytes command = sessions.call(call.session(), call.number(), call.firstOpen(),
+                admission.command());
+        return command.size() > sessions.callBytesMax()
+                ? invalid("with its session, the command has " + command.size()
+                        + " bytes, more than " + sessions.callBytesMax())
+                : outcome(sessions.propose(command, admission.version()));
+    }
+
+    private ClientRequest request(Caller caller, Bytes body, int version) {
+        return new ClientRequest(caller, sessions.group(), body, version,
+                Instant.ofEpochMilli(sessions.nowMillis()));
+    }
+
+    private static CompletableFuture<Outcome> invalid(String why) {
+        return CompletableFuture.completedFuture(new Outcome.Failed(Failure.INVALID, why));
+    }
+
+    private CompletableFuture<Outcome> outcome(
+            CompletableFuture<ProposalResult<SessionAnswer<R>>> proposed) {
+        return proposed.thenApply(result -> switch (result) {
             case ProposalResult.Applied<SessionAnswer<R>> applied ->
                 outcome(applied.id().index(), applied.result());
             case ProposalResult.Refused<SessionAnswer<R>> refused -> refusal(refused.reason());
@@ -121,7 +172,8 @@ final class ServedGroup<R> {
             case SessionAnswer.Expired<R>() ->
                 new Outcome.Failed(Failure.EXPIRED, "the session has expired");
             case SessionAnswer.Forgotten<R>() ->
-                new Outcome.Failed(Failure.RESULT_LOST, "the session has dropped the result");
+                new Outcome.Failed(Failure.RESULT_LOST,
+                        "the session has dropped the result, or the operator has skipped the command");
             case SessionAnswer.Malformed<R>() -> new Outcome.Failed(Failure.INVALID,
                     "the state machine cannot read the commands of sessions");
         };

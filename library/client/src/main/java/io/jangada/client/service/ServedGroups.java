@@ -3,6 +3,7 @@ package io.jangada.client.service;
 
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.raft.model.ConfChange;
@@ -41,7 +42,9 @@ final class ServedGroups {
             @Override
             public void stopped(Optional<Throwable> failure) {
                 known.add(group.node().members());
-                groups.remove(id, group);
+                if (failure.isEmpty()) { // Clients must hear of a failure.
+                    groups.remove(id, group);
+                }
             }
         });
     }
@@ -51,10 +54,15 @@ final class ServedGroups {
     }
 
     /** Runs the operation of {@code request}. The future never completes exceptionally. */
-    CompletableFuture<Outcome> run(ClientMessage.Request request) {
-        ServedGroup<?> group = groups.get(request.group());
+    CompletableFuture<Outcome> run(ClientMessage.Request request, Caller caller) {
+        ServedGroup<?> group = groups.computeIfPresent(request.group(),
+                (id, served) -> served.sessions().isReplaced() ? null : served);
+        if (group != null && group.sessions().hasFailed()) {
+            return CompletableFuture.completedFuture(new Outcome.Failed(Failure.GROUP_FAILED,
+                    "group " + request.group() + " has failed on this host, whose log says why"));
+        }
         return group != null
-                ? group.run(request.operation())
+                ? group.run(request.operation(), caller)
                 : CompletableFuture.completedFuture(new Outcome.Failed(Failure.NOT_HERE,
                         "the host does not serve group " + request.group()));
     }
@@ -62,7 +70,11 @@ final class ServedGroups {
     /** The directions that go with the reply to {@code request}. */
     Placement placement(ClientMessage.Request request, Outcome outcome) {
         ServedGroup<?> group = groups.get(request.group());
-        if (outcome instanceof Outcome.Failed failed && failed.failure() == Failure.NOT_HERE) {
+        if (request.operation() instanceof Operation.Admin) {
+            return Placement.NONE;
+        }
+        if (outcome instanceof Outcome.Failed failed && (failed.failure() == Failure.NOT_HERE
+                || failed.failure() == Failure.GROUP_FAILED)) {
             return new Placement(0, 0, known.all());
         }
         return group == null ? Placement.NONE : group.placement(request.stamp(), known);

@@ -5,4 +5,5 @@ import io.jangada.client.internal.IoThreads;
 
 /** The objects that all connections of a service share. */
 record ServiceParts(ServiceSettings settings, IoThreads threads, ServedGroups groups,
+        Administration administration,
         Warnings warnings) {}

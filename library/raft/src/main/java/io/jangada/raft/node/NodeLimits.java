@@ -35,4 +35,40 @@ public record NodeLimits(int proposalCountMax, long proposalBytesMax, int messag
             throw new IllegalArgumentException(name + " is " + value + ", must be at least 1");
         }
     }
+
+    /** These limits with another {@link #proposalCountMax}. */
+    public NodeLimits withProposalCountMax(int value) {
+        return new NodeLimits(value, proposalBytesMax, messageCountMax, tickCountMax, batchCountMax,
+                batchBytesMax);
+    }
+
+    /** These limits with another {@link #proposalBytesMax}. */
+    public NodeLimits withProposalBytesMax(long value) {
+        return new NodeLimits(proposalCountMax, value, messageCountMax, tickCountMax, batchCountMax,
+                batchBytesMax);
+    }
+
+    /** These limits with another {@link #messageCountMax}. */
+    public NodeLimits withMessageCountMax(int value) {
+        return new NodeLimits(proposalCountMax, proposalBytesMax, value, tickCountMax,
+                batchCountMax, batchBytesMax);
+    }
+
+    /** These limits with another {@link #tickCountMax}. */
+    public NodeLimits withTickCountMax(int value) {
+        return new NodeLimits(proposalCountMax, proposalBytesMax, messageCountMax, value,
+                batchCountMax, batchBytesMax);
+    }
+
+    /** These limits with another {@link #batchCountMax}. */
+    public NodeLimits withBatchCountMax(int value) {
+        return new NodeLimits(proposalCountMax, proposalBytesMax, messageCountMax, tickCountMax,
+                value, batchBytesMax);
+    }
+
+    /** These limits with another {@link #batchBytesMax}. */
+    public NodeLimits withBatchBytesMax(long value) {
+        return new NodeLimits(proposalCountMax, proposalBytesMax, messageCountMax, tickCountMax,
+                batchCountMax, value);
+    }
 }

@@ -121,6 +121,10 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
                 storage.applied(apply.entries());
                 bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
             }
+            if (group.leads() && group.status().servedTerm() == 0) {
+                loop.handle(
+                        new GroupEvent.TermApplied(applies.getLast().entries().getLast().term()));
+            }
             storage.pack(index);
             snapshots.applied(index, bytes);
         });

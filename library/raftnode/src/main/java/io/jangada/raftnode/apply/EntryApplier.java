@@ -2,7 +2,6 @@
 package io.jangada.raftnode.apply;
 
 import io.jangada.raft.StorageApply;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
@@ -10,7 +9,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Invariant;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
@@ -25,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -100,7 +99,9 @@ public final class EntryApplier<R> implements AppliedIndex {
     private final ArrayList<Entry> commands = new ArrayList<>();
     private final ArrayList<StorageApply> done = new ArrayList<>();
     /** Written by the apply loop when the state machine throws an exception; read by any thread. */
-    private volatile List<Command> failed = List.of();
+    private volatile @Nullable CommandBatch failed;
+    /** Written by any thread, read by the apply loop. */
+    private volatile long batchEndIndex = -1;
     private long commandBytes;
     private @Nullable StorageApply current;
     private int position;
@@ -125,8 +126,8 @@ public final class EntryApplier<R> implements AppliedIndex {
     }
 
     /** The batch for which the state machine has thrown an exception; empty if it has thrown none. Any thread. */
-    public List<Command> failed() {
-        return failed;
+    public Optional<CommandBatch> failed() {
+        return Optional.ofNullable(failed);
     }
 
     /** The index of the last applied entry. */
@@ -173,6 +174,11 @@ public final class EntryApplier<R> implements AppliedIndex {
             // Otherwise, the loop checks the waits after it has raised the index.
             wake();
         }
+    }
+
+    /** Lets a batch end at {@code index}, so that a waiter for it finds the state of exactly that entry. Replaces an earlier index. Any thread. */
+    public void endBatchAt(long index) {
+        batchEndIndex = index;
     }
 
     /** Removes the waiters that no longer wait. */
@@ -253,6 +259,9 @@ public final class EntryApplier<R> implements AppliedIndex {
             }
             Invariant.check(entry.index() == reached + 1, "entries to apply are not consecutive",
                     entry.index(), reached);
+            if (reached == batchEndIndex) {
+                flush();
+            }
             if (entry.type() != EntryType.NORMAL) {
                 flush();
                 putIntoForce(entry);
@@ -266,17 +275,17 @@ public final class EntryApplier<R> implements AppliedIndex {
         current = null;
     }
 
-    private void gather(Entry entry) {
-        Bytes sealed = entry.data();
-        Envelope.check(sealed, entry.id());
-        if (sealed.isEmpty()) {
+    private void gather(Entry logged) {
+        Envelope.check(logged.data(), logged.id());
+        Entry entry = logged;
+        if (!logged.data().isEmpty() && skipped.skips(logged.id())) {
+            listener.skipped(logged.id());
+            entry = skipped.standIn(logged);
+        }
+        if (entry.data().isEmpty()) {
             return; // Each leader begins its term with an empty entry.
         }
-        if (skipped.skips(entry.id())) {
-            listener.skipped(entry.id());
-            return;
-        }
-        int bodyBytes = sealed.size() - Envelope.HEADER_BYTES;
+        int bodyBytes = entry.data().size() - Envelope.HEADER_BYTES;
         if (!commands.isEmpty() && (commands.size() >= limits.applyBatchCountMax()
                 || commandBytes + bodyBytes > limits.applyBatchBytesMax())) {
             flush();
@@ -324,7 +333,7 @@ public final class EntryApplier<R> implements AppliedIndex {
      * Returns how many of them the state machine has applied.
      */
     private int applyFrom(int begin) {
-        List<Command> batch = new CommandBatch(commands, begin);
+        CommandBatch batch = new CommandBatch(commands, begin);
         timeline.applying(commands.getLast().index());
         List<R> results = apply(batch);
         int count = results.size();
@@ -337,7 +346,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         return count;
     }
 
-    private List<R> apply(List<Command> batch) {
+    private List<R> apply(CommandBatch batch) {
         boolean isApplied = false;
         try {
             List<R> results = machine.apply(batch);
@@ -345,7 +354,7 @@ public final class EntryApplier<R> implements AppliedIndex {
             return results;
         } finally {
             if (!isApplied) {
-                failed = List.copyOf(batch);
+                failed = batch;
             }
         }
     }

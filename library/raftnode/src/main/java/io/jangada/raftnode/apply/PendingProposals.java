@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ public final class PendingProposals<T> {
     final class Pending extends Proposal implements SequenceMap.Numbered {
         private final long sequence;
         private final CompletableFuture<T> future;
+        /** The term in which this member must lead; 0 for any leader. */
+        private long boundTerm;
         /** The node loop may lower it. */
         private long deadlineTick;
         /** The term in which the core took the proposal; 0 before that. Node loop. */
@@ -79,6 +82,9 @@ public final class PendingProposals<T> {
 
         @Override
         protected boolean isWanted() {
+            if (boundTerm != 0 && !leadsIn.test(boundTerm)) {
+                refuse(DropReason.LEADER_CHANGED);
+            }
             return !ended;
         }
 
@@ -93,6 +99,11 @@ public final class PendingProposals<T> {
                 case ProposeOutcome.Dropped(DropReason reason, long known) ->
                     PendingProposals.this.end(sequence, endings.refused(reason, known));
             }
+        }
+
+        /** Lets the core take the proposal only while this member leads in {@code inTerm}. Call it before the node gets the proposal. */
+        void bindTo(long inTerm) {
+            boundTerm = inTerm;
         }
 
         long term() {
@@ -134,6 +145,7 @@ public final class PendingProposals<T> {
     private final Endings<T> endings;
     private final LongSupplier leader;
     private final LongSupplier coreTerm;
+    private final LongPredicate leadsIn;
     /** No proposal times out before this tick. Node loop. */
     private long firstDeadlineTick;
 
@@ -144,14 +156,16 @@ public final class PendingProposals<T> {
      *     the same numbers
      * @param leader returns the current leader's ID
      * @param coreTerm returns the core's term, on the node loop
+     * @param leadsIn whether the core leads in a term, on the node loop
      */
     public PendingProposals(long firstSequence, int countMax, Endings<T> endings,
-            LongSupplier leader, LongSupplier coreTerm) {
+            LongSupplier leader, LongSupplier coreTerm, LongPredicate leadsIn) {
         sequence = new AtomicLong(firstSequence);
         pending = new SequenceMap<>(countMax);
         this.endings = endings;
         this.leader = leader;
         this.coreTerm = coreTerm;
+        this.leadsIn = leadsIn;
     }
 
     public long nextSequence() {

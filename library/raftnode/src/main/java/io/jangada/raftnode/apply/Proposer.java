@@ -22,6 +22,7 @@ import io.jangada.raftnode.trace.Instruments;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +58,12 @@ public final class Proposer<R> implements GroupPart {
         this.node = node;
         this.instruments = instruments;
         timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
+        LongPredicate leadsIn = term -> core.term() == term && core.leader() == group.memberId();
         int countMax = group.config().limits().pendingProposalsMax();
         commands = new PendingProposals<>(random.nextLong(), countMax, new ProposalEndings<>(),
-                () -> group.status().leader(), core::term);
+                () -> group.status().leader(), core::term, leadsIn);
         changes = new PendingProposals<>(random.nextLong(), countMax, new ChangeEndings(),
-                () -> group.status().leader(), core::term);
+                () -> group.status().leader(), core::term, leadsIn);
         forwarded = new Forwarded(group.id(), group.memberId(), network, loop, commands, changes);
         lost = new LostProposals(core, loop::now, group.config().electionTimeoutTicks(),
                 List.of(commands, changes));
@@ -70,9 +72,10 @@ public final class Proposer<R> implements GroupPart {
     /**
      * Proposes {@code command}, unless the caller has a {@code refusal} for it.
      *
+     * @param term the term in which this member must lead; 0 for any leader
      * @throws IllegalArgumentException if the command is too large
      */
-    public CompletableFuture<ProposalResult<R>> propose(Bytes command,
+    public CompletableFuture<ProposalResult<R>> propose(Bytes command, long term,
             Optional<DropReason> refusal) {
         requireNonNull(command, "command");
         if (command.size() > group.config().limits().proposalBytesMax()) {
@@ -82,7 +85,7 @@ public final class Proposer<R> implements GroupPart {
         CompletableFuture<ProposalResult<R>> future = new GuardedFuture<>();
         instruments.proposed(group.id(), future);
         long sequence = commands.nextSequence();
-        Proposal proposal = refusal.isPresent()
+        var proposal = refusal.isPresent()
                 ? null
                 : commands.command(Envelope.seal(group.memberId(), sequence, command), sequence,
                         future, loop.now() + timeoutTicks);
@@ -90,6 +93,7 @@ public final class Proposer<R> implements GroupPart {
             future.complete(new ProposalResult.Refused<>(refusal.orElse(DropReason.OVERLOADED),
                     true, group.status().leader()));
         } else {
+            proposal.bindTo(term);
             submit(proposal);
         }
         return future;

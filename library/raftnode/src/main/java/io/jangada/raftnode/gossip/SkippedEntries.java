@@ -1,11 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The entries of a group that this member does not give to its state machine, because the state machine cannot apply them. All members must
@@ -16,17 +18,20 @@ import java.util.TreeSet;
  */
 public final class SkippedEntries {
     private final Set<EntryId> toSkip;
+    private final UnaryOperator<Entry> standIn;
     /** The peers that have applied an entry that this member has skipped. */
     private final Set<Long> appliers = new HashSet<>();
     /** The peers that have skipped an entry that this member has applied. */
     private final Set<Long> skippers = new HashSet<>();
     /* Written by the apply loop, read by any thread. */
     private volatile Set<EntryId> skipped = Set.of();
+    private volatile long lastIndex;
     private volatile long appliedFrom;
     private volatile long appliedTo;
 
     /** @param applied the state machine's applied index when the group starts */
-    public SkippedEntries(Set<EntryId> toSkip, long applied) {
+    public SkippedEntries(Set<EntryId> toSkip, UnaryOperator<Entry> standIn, long applied) {
+        this.standIn = standIn;
         this.toSkip = Set.copyOf(toSkip);
         restored(applied);
     }
@@ -39,7 +44,18 @@ public final class SkippedEntries {
         Set<EntryId> more = new TreeSet<>(skipped);
         more.add(id);
         skipped = Set.copyOf(more);
+        lastIndex = id.index();
         return true;
+    }
+
+    /** The index of the last entry that this member has skipped since it started; 0 for none. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The entry that the state machine gets in place of a skipped one, unless it is empty. */
+    public Entry standIn(Entry entry) {
+        return standIn.apply(entry);
     }
 
     /** Records that all entries up to {@code index} are applied or skipped. Apply loop. */

@@ -37,6 +37,7 @@ public final class Group {
     private long term;
     private RoleName role = RoleName.FOLLOWER;
     private long leader;
+    private long servedTerm;
     private AppliedMembership membership;
     private Map<Long, Integer> priorities = Map.of();
     private boolean isRemoved;
@@ -45,6 +46,7 @@ public final class Group {
     private boolean isStateFull;
     private boolean isBacklogFull;
     private @Nullable DropReason refusal;
+    private boolean hangs;
     private boolean isAsleep;
     private boolean hasHeardRival;
     private OptionalLong unreadableNanos = OptionalLong.empty();
@@ -73,7 +75,17 @@ public final class Group {
         List<GroupEffect> effects = new ArrayList<>();
         switch (event) {
             case GroupEvent.Tick tick -> handleTick(tick, effects);
-            case GroupEvent.TermChanged(long now) -> term = now;
+            case GroupEvent.TermChanged(long now) -> {
+                maybeEndLeadership(effects);
+                term = now;
+            }
+            case GroupEvent.TermApplied(long applied) -> maybeBeginLeadership(applied, effects);
+            case GroupEvent.HangChanged(boolean now) -> {
+                hangs = now;
+                if (hangs) {
+                    effects.add(new GroupEffect.GiveUpLeadership(false));
+                }
+            }
             case GroupEvent.RoleChanged(SoftState state) -> handleRole(state, effects);
             case GroupEvent.MembershipChanged change -> handleMembership(change, effects);
             case GroupEvent.RemovedBy(long peer) -> {
@@ -91,6 +103,9 @@ public final class Group {
             case GroupEvent.Stopped stopped -> {
                 isStopped = true;
                 failure = stopped.failure();
+                servedTerm = 0; // Observers reports this with the stop.
+                role = RoleName.FOLLOWER;
+                leader = leader == memberId ? 0 : leader;
                 effects.add(new GroupEffect.Rebalance());
                 effects.add(new GroupEffect.SendReport());
             }
@@ -118,6 +133,9 @@ public final class Group {
 
     private void handleRole(SoftState state, List<GroupEffect> effects) {
         long inTerm = term;
+        if (state.role() != RoleName.LEADER) {
+            maybeEndLeadership(effects);
+        }
         if (state.leader() != leader) {
             leader = state.leader();
             LOGGER.log(level(Level.INFO, "leader changed"),
@@ -131,6 +149,21 @@ public final class Group {
         if (state.role() != role) {
             role = state.role();
             effects.add(new GroupEffect.Notify(one -> one.roleChanged(state.role(), inTerm)));
+        }
+    }
+
+    private void maybeBeginLeadership(long appliedTerm, List<GroupEffect> effects) {
+        if (role == RoleName.LEADER && appliedTerm == term && servedTerm == 0) {
+            servedTerm = term;
+            effects.add(new GroupEffect.Notify(one -> one.leadershipBegan(appliedTerm)));
+        }
+    }
+
+    private void maybeEndLeadership(List<GroupEffect> effects) {
+        long ended = servedTerm;
+        if (ended != 0) {
+            servedTerm = 0;
+            effects.add(new GroupEffect.Notify(one -> one.leadershipEnded(ended)));
         }
     }
 
@@ -177,9 +210,11 @@ public final class Group {
     }
 
     private GroupStatus currentStatus() {
-        return new GroupStatus(term, role, leader, membership, priorities, isRemoved, votes,
+        return new GroupStatus(term, role, leader, servedTerm, membership, priorities, isRemoved,
+                votes,
                 isLogFull || isStateFull, isBacklogFull, Optional.ofNullable(refusal),
-                lag.isReported() && !isStopped, isAsleep, hasHeardRival, unreadableNanos, isStopped,
+                lag.isReported() && !isStopped, hangs && !isStopped, isAsleep, hasHeardRival,
+                unreadableNanos, isStopped,
                 Optional.ofNullable(failure));
     }
 

@@ -13,7 +13,7 @@ public sealed interface GroupEffect {
     /** Tell each {@link GroupPart} of a new leader; 0 for none. */
     record FollowLeader(long leader) implements GroupEffect {}
 
-    /** Let another member lead, because this one's disk is full or its state machine lags. */
+    /** Let another member lead, because this one's disk is full or its state machine hangs or lags. */
     record GiveUpLeadership(boolean lags) implements GroupEffect {}
 
     /** Let the balancer plan its transfers of this group anew. */

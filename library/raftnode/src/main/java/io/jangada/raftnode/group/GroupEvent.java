@@ -21,6 +21,12 @@ public sealed interface GroupEvent {
     /** The core has entered {@code term}. */
     record TermChanged(long term) implements GroupEvent {}
 
+    /** The state machine has applied an entry of {@code term}, and so all entries of earlier terms. */
+    record TermApplied(long term) implements GroupEvent {}
+
+    /** A call of the state machine still has not returned, or has at last. */
+    record HangChanged(boolean hangs) implements GroupEvent {}
+
     /** The core has another leader or role. */
     record RoleChanged(SoftState state) implements GroupEvent {}
 

@@ -15,6 +15,7 @@ import java.util.function.LongPredicate;
  * The state of a {@link Group} after its latest event. Immutable.
  *
  * @param leader 0 if this member knows none
+ * @param servedTerm the term in which this member leads, once it has applied all earlier entries; otherwise 0
  * @param membership the one that the core uses
  * @param isRemoved whether this member was removed, as far as it has heard
  * @param votes whether recovery lets this member vote
@@ -22,12 +23,15 @@ import java.util.function.LongPredicate;
  * @param isBacklogFull whether entries that wait for the state machine have used up the log's share of the disk
  * @param refusal why this member refuses commands while disks are full
  * @param lags whether this member tells its peers that the state machine lags
+ * @param hangs whether a call of the state machine does not return
  * @param unreadableNanos when this member last failed to read old entries
  * @param failure what has stopped the group
  */
-public record GroupStatus(long term, RoleName role, long leader, AppliedMembership membership,
+public record GroupStatus(long term, RoleName role, long leader, long servedTerm,
+        AppliedMembership membership,
         Map<Long, Integer> priorities, boolean isRemoved, boolean votes, boolean lacksRoom,
-        boolean isBacklogFull, Optional<DropReason> refusal, boolean lags, boolean isAsleep,
+        boolean isBacklogFull, Optional<DropReason> refusal, boolean lags, boolean hangs,
+        boolean isAsleep,
         boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
         Optional<Throwable> failure) {
     public ConfState confState() {

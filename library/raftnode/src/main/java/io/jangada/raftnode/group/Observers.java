@@ -29,6 +29,9 @@ public final class Observers {
             Interrupts.clearAfter(() -> observer.leaderChanged(status.leader(), status.term()));
         }
         Interrupts.clearAfter(() -> observer.roleChanged(status.role(), status.term()));
+        if (status.servedTerm() != 0) {
+            Interrupts.clearAfter(() -> observer.leadershipBegan(status.servedTerm()));
+        }
         if (status.isStopped()) {
             Interrupts.clearAfter(() -> observer.stopped(status.failure()));
         }
@@ -41,11 +44,20 @@ public final class Observers {
         }
     }
 
-    /** Reports the stop. An exception is only logged: the group has already stopped, and the host's other groups must go on. */
-    public void tellStopped() {
+    /** Reports the end of the leadership in {@code servedTerm} unless that is 0, runs {@code between}, and reports the stop. */
+    public void tellStopped(long servedTerm, Runnable between) {
+        if (servedTerm != 0) {
+            tellEach(one -> one.leadershipEnded(servedTerm));
+        }
+        between.run();
+        tellEach(one -> one.stopped(group.status().failure()));
+    }
+
+    /* An exception is only logged: the group has already stopped, and the host's other groups must go on. */
+    private void tellEach(Consumer<RaftObserver> news) {
         for (RaftObserver observer : observers) {
             try {
-                Interrupts.clearAfter(() -> observer.stopped(group.status().failure()));
+                Interrupts.clearAfter(() -> news.accept(observer));
             } catch (RuntimeException unexpected) {
                 LOGGER.log(group.level(Level.WARNING, "an observer has failed"),
                         "an observer has failed while it was told that the group has stopped group="

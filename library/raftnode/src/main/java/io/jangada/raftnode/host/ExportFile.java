@@ -7,7 +7,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
@@ -67,7 +67,7 @@ record ExportFile(Disk disk, Path path) {
      *
      * @param stopped whether to give up; asked before each write
      */
-    void write(Head head, StateSnapshot state, BooleanSupplier stopped) throws IOException {
+    void write(Head head, StateWriter state, BooleanSupplier stopped) throws IOException {
         Path part = path.resolveSibling(path.getFileName() + ".part");
         disk.delete(part);
         try {

@@ -74,11 +74,7 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
                 throw new InvariantViolation("the log has no term at index " + applied);
             }
         }
-        for (Entry entry : LogTail.entriesAfter(storage, applied)) {
-            boolean isSkipped = entry.type() == EntryType.NORMAL
-                    && group.config().skippedEntries().contains(entry.id());
-            entries.add(isSkipped ? empty(entry.id()) : entry);
-        }
+        entries.addAll(LogTail.entriesAfter(storage, applied));
         return entries;
     }
 
@@ -98,7 +94,8 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
             if (state.at().index() == 0) {
                 throw refusal("the member has no state yet");
             }
-            LogTail tail = LogTail.after(state.at(), entries);
+            LogTail tail = LogTail.after(state.at(), entries).skipping(group.config(),
+                    node.gossip().skipped()::standIn);
             file.write(new ExportFile.Head(clusterId, group.id(), tail), state,
                     () -> node.status().stopped());
             return tail;

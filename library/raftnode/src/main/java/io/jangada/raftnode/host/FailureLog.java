@@ -4,38 +4,56 @@ package io.jangada.raftnode.host;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.SessionStateMachine;
+import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.apply.CommandBatch;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.loops.Loggers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the line about a group that a failure has stopped. Immutable.
+ * Describes a failure that has stopped a group. Immutable.
  *
- * @param batch the commands for which the state machine has thrown; empty after another failure
+ * @param batch the commands for which the state machine has thrown; null after another failure
  */
-record FailureLog(Group group, StateMachine<?> machine, List<Command> batch) {
+record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch batch) {
 
     private static final Logger LOGGER = Loggers.named("RaftNode");
 
     /** A failed log stops all groups, and needs few lines. A failed entry always has its line: the operator needs its index. */
     void log(Throwable failure) {
-        Level level = batch.isEmpty()
+        Level level = batch == null
                 ? group.level(Level.ERROR, "group stopped by " + failure.getClass().getName())
                 : Level.ERROR;
-        LOGGER.log(level, "group stopped group=" + group.id() + " member="
-                + Long.toHexString(group.memberId()) + entries() + ", its data is intact", failure);
+        LOGGER.log(level,
+                "group stopped group=" + group.id() + " member="
+                        + Long.toHexString(group.memberId()) + entries() + ", its data is intact",
+                failure);
     }
 
-    private String entries() {
-        if (batch.isEmpty()) {
+    /** The fields that name the failed entry, each after a space. */
+    String entries() {
+        if (batch == null) {
             return "";
         }
-        boolean isFirstAtFault = batch.size() == 1 || machine instanceof MemoryStateMachine<?>
-                || (machine instanceof SessionStateMachine<?> && !machine.isPersistent());
-        return " index=" + batch.getFirst().index() + " term=" + batch.getFirst().term()
-                + (isFirstAtFault ? "" : " lastIndex=" + batch.getLast().index());
+        boolean hasSessions = machine instanceof SessionStateMachine<?>;
+        if (batch.size() == 1 || machine instanceof MemoryStateMachine<?>
+                || (hasSessions && !machine.isPersistent())) {
+            return fields(batch.getFirst()); // See OneByOne.
+        }
+        Optional<Command> current = batch.current();
+        if (current.isPresent() && (hasSessions || machine instanceof StagedStateMachine<?>)) {
+            return fields(current.get());
+        }
+        // Only its author knows whether another state machine applies each command as it reads it.
+        return fields(batch.getFirst()) + " lastIndex=" + batch.getLast().index()
+                + current.map(read -> " lastRead=" + read.id()).orElse("");
+    }
+
+    private static String fields(Command command) {
+        return " index=" + command.index() + " term=" + command.term();
     }
 }

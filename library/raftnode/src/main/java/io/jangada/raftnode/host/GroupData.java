@@ -14,6 +14,7 @@ import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.wal.SnapshotMark;
@@ -25,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * the caller holds its {@linkplain GroupLocks lock}. All methods but {@link #stored} block. Thread-safe: immutable.
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
-        StoredMembers members, PromiseLedger ledger, BooleanSupplier closing) {
+        StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
+        BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);
@@ -82,6 +85,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     void destroy(long group) throws IOException {
         replaceLog(group, Tombstone.DESTROYING);
         snapshots.deleteAll(group);
+        sessionUse.apply(group).delete();
         members.destroyed(group);
         ledger.forget(group);
         replaceLog(group, Tombstone.DESTROYED);

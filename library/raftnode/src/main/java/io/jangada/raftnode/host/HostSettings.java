@@ -6,31 +6,35 @@ import io.jangada.network.Network;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
+import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.sessions.SessionSetup;
+import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code RaftHostBuilder}, which describes them. Immutable.
  *
- * @param sessionIdleMax the idle time after which a session of a state machine expires; zero if it has no sessions
+ * @param sessionsOf finds the sessions of a state machine
  */
 public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
         Path snapshotDirectory, WalConfig wal, long logDiskBytesMax, DamagedLog damagedLog,
         Transport transport, int version, int applyThreads, boolean balancesLeaders,
         boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random,
-        Function<StateMachine<?>, Duration> sessionIdleMax) {
+        Function<StateMachine<?>, Optional<SessionSetup>> sessionsOf) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
     public record Transport(@Nullable Network plugged, List<HostPort> listen, @Nullable PeerTls tls,
             Compression compression, TcpLimits limits) {}
@@ -45,5 +49,20 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
 
     Path peersDirectory() {
         return AddressFile.directoryBeside(snapshotDirectory);
+    }
+
+    @Nullable
+    SessionSetup sessions(StateMachine<?> machine) {
+        return sessionsOf.apply(machine).orElse(null);
+    }
+
+    /** See {@link SessionSetup#standIn}. */
+    UnaryOperator<Entry> standIn(StateMachine<?> machine) {
+        SessionSetup sessions = sessions(machine);
+        return skipped -> SessionSetup.standIn(sessions, skipped);
+    }
+
+    SessionUse sessionUse(long group) {
+        return new SessionUse(disk, peersDirectory(), group);
     }
 }

@@ -6,14 +6,19 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.sessions.SessionSetup;
+import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -184,7 +189,10 @@ public final class LifeCycle {
                         "group " + group + " has begun on this host: call"
                                 + " start to continue it, or use an empty directory");
             }
-            SnapshotMark first = new NewGroup(config, new GuardedMachine<>(machine),
+            SnapshotMark first = new NewGroup(config,
+                    new GuardedMachine<>(
+                            UnmarkedMachine.of(machine, host.settings.sessions(machine))),
+                    host.settings.standIn(machine),
                     host.settings.identity(), host.snapshots, host.settings.random(), host.bursts)
                     .firstSnapshot(export);
             data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
@@ -195,6 +203,13 @@ public final class LifeCycle {
     private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
             throws IOException {
         long group = config.group();
+        SessionSetup sessions = host.settings.sessions(machine);
+        if (sessions != null || machine instanceof StagedStateMachine
+                || !new GuardedMachine<>(machine).isPersistent()) { // No sessions can wrap the others.
+            host.settings.sessionUse(group).check(sessions, data.stored(group),
+                    config.skippedEntries());
+        }
+        inPlace(group).maybeFinish(config, machine);
         saveAddresses(config);
         boolean mayGoBack = Tombstone.of(data.stored(group)) != Tombstone.NONE
                 && !Generations.hasCampaigned(data.stored(group).hardState().term());
@@ -207,6 +222,10 @@ public final class LifeCycle {
                 (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
                 mayGoBack);
         groups.add(node);
+        if (inPlace(group).isSuperseded()) {
+            node.loop().fail(new SupersededException(group,
+                    Generations.of(data.stored(group).hardState().term())));
+        }
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();
@@ -265,6 +284,66 @@ public final class LifeCycle {
             return CompletableFuture.completedFuture(null);
         }
         return GuardedFuture.of(node.stop().thenCompose(ignored -> node.released()));
+    }
+
+    public void recover(RecoveryPlanner.Plan plan) throws IOException {
+        long group = plan.node().group().id();
+        locked(group, () -> {
+            if (groups.get(group) != plan.node()) {
+                throw RecoveryInPlace.outdated(group);
+            }
+            settle(group);
+            inPlace(group).decide(plan);
+            return true;
+        });
+    }
+
+    /** Stops {@code node} for good if {@code term} belongs to a recovery that has left it out. Never blocks. */
+    void maybeFence(RunningNode<?> node, long term) {
+        long group = node.group().id();
+        if (node.loop().isStopped() || !Generations.supersedes(term, node.status().last())) {
+            return;
+        }
+        node.loop().fail(new SupersededException(group, Generations.of(term)));
+        CompletableFuture<?> unusedEnd = atRest(node, () -> {
+            inPlace(group).fence(term);
+            return true;
+        }); // If this fails, the peers tell the next start again.
+    }
+
+    CompletableFuture<GroupExport> exportFailed(RunningNode<?> node, ExportFile file) {
+        return atRest(node, new FailedExport(host, node, file, data.closing())::write);
+    }
+
+    /** Runs {@code change} in the background, once a stopped {@code node} has ended its last task. It stays in the registry. */
+    private <T> CompletableFuture<T> atRest(RunningNode<?> node, Change<T> change) {
+        long group = node.group().id();
+        CompletableFuture<T> result = new GuardedFuture<>();
+        Runnable work = () -> {
+            try {
+                result.complete(locked(group, () -> {
+                    if (groups.get(group) != node) {
+                        throw new IllegalStateException("group " + group
+                                + " has stopped, and was started again or given up");
+                    }
+                    data.release(group);
+                    return change.make();
+                }));
+            } catch (IOException | RuntimeException | StackOverflowError | LinkageError
+                    | AssertionError failed) {
+                result.completeExceptionally(failed);
+            }
+        };
+        CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
+            if (!host.fileWork.maybeExecute(work)) {
+                result.completeExceptionally(OpenHost.closed(host.settings.memberId()));
+            }
+        });
+        return result;
+    }
+
+    private RecoveryInPlace inPlace(long group) {
+        return new RecoveryInPlace(host, data, data.stored(group));
     }
 
     public void discard(long group) throws IOException {

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
@@ -17,12 +18,14 @@ import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.WalIdentity;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -33,7 +36,8 @@ import java.util.random.RandomGenerator;
  * the IDs of sessions for example. A client of such a session must find it expired, and not find another client's. The gap has a random
  * part, because the same export may begin one group after the other.
  */
-record NewGroup(GroupConfig config, StateMachine<?> machine, WalIdentity host,
+record NewGroup(GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry> standIn,
+        WalIdentity host,
         SnapshotDirectory snapshots, RandomGenerator random, LogLevels levels) {
 
     private static final Logger LOGGER = Loggers.named("NewGroup");
@@ -58,11 +62,19 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, WalIdentity host,
                     + Long.toHexString(head.clusterId()) + ": give the host a new one, which keeps"
                     + " the old members out of the new group");
         }
-        LogTail tail = head.tail();
+        LogTail tail = head.tail().skipping(config, standIn);
         // A state machine may rely on these two calls coming first.
-        boolean unusedKind = machine.isPersistent();
+        boolean isPersistent = machine.isPersistent();
         AppliedState unusedState = machine.recover();
-        machine.restore(tail.base(), exported);
+        var saved = new BufferedInputStream(exported);
+        saved.mark(1);
+        boolean isEmpty = saved.read() < 0;
+        saved.reset();
+        if (isEmpty && Generations.isEmptyStart(tail.base().last()) && !isPersistent) {
+            machine.initialize(tail.base()); // The group had failed before its first snapshot.
+        } else {
+            machine.restore(tail.base(), saved);
+        }
         tail.applyTo(machine, config);
         SnapshotMark first = new SnapshotMark(
                 new EntryId(Generations.inFirstRange(tail.last().term()),

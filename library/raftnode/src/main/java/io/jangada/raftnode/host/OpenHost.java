@@ -59,6 +59,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -174,7 +175,8 @@ public final class OpenHost {
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         lifeCycle = new LifeCycle(this, new GroupData(memberId, writer, walLoop, snapshots,
-                storedMembers, ledger, closing::get), wal.isNew() && run.number() > 1);
+                storedMembers, from::sessionUse, ledger, closing::get),
+                wal.isNew() && run.number() > 1);
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
@@ -207,7 +209,7 @@ public final class OpenHost {
             transport.network().start(new PeerMessageHandler(host));
             host.introductions.start();
             new SlowDisk(host.writer::forcingNanos, host::diskSlow).watch(nodeLoop);
-            new Watchdog(nodeLoop, host.writer.stalls(), host.applyPool.stalls(), host.peers,
+            new Watchdog(nodeLoop, host.writer.stalls(), host.applyPool, host.peers,
                     host.introductions, host.groups).watch();
             opened = true;
             return host;
@@ -266,6 +268,10 @@ public final class OpenHost {
     /** The groups that have started, including those that have stopped since. */
     public Collection<RunningNode<?>> nodes() {
         return groups.all();
+    }
+
+    public Optional<RunningNode<?>> node(long group) {
+        return Optional.ofNullable(groups.get(group));
     }
 
     public HostSettings settings() {

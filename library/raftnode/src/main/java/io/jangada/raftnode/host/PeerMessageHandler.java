@@ -9,11 +9,14 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Roster;
 import io.jangada.raftnode.gossip.RemovalNotices;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Passes all that the network delivers to the part of the host that handles it. The network's threads call it. */
@@ -35,8 +38,20 @@ final class PeerMessageHandler implements NetworkListener {
             return false;
         }
         Message message = node.voting().fence().incoming(sent);
-        return message != null
-                && (!host.recovery.admits(node.voting(), message) || node.inbox().receive(message));
+        if (message == null) {
+            host.lifeCycle().maybeFence(node, sent.term());
+            tellOfRecovery(Set.of(group), notice -> host.peers.send(sent.from(), notice));
+            return false;
+        }
+        return !host.recovery.admits(node.voting(), message) || node.inbox().receive(message);
+    }
+
+    /* A peer that starts asks about its groups before it votes. So it hears of a recovery before it gets the answer. */
+    private void tellOfRecovery(Set<Long> groups, Consumer<PeerMessage> peer) {
+        groups.stream().sorted().flatMap(id -> group(id).stream()).map(RunningNode::group)
+                .filter(group -> Generations.isRecovered(group.status().term()))
+                .forEach(group -> peer
+                        .accept(new PeerMessage.Superseded(group.id(), group.status().term())));
     }
 
     @Override
@@ -52,7 +67,10 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
             case PeerMessage.HostHeartbeat heartbeat -> host.heartbeats.receive(from, heartbeat);
             case PeerMessage.RecoveryAnswer answer -> host.introductions.receive(from, answer);
-            case PeerMessage.ReportPage page -> host.introductions.receive(from, page, reply);
+            case PeerMessage.ReportPage page -> {
+                tellOfRecovery(page.report().asks().named(), reply);
+                host.introductions.receive(from, page, reply);
+            }
             case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
             case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
             case PeerMessage.GroupsWanted asked ->
@@ -69,12 +87,24 @@ final class PeerMessageHandler implements NetworkListener {
                 host.nodeLoop.execute(() -> host.balancer.receive(from, answer));
             case PeerMessage.Question question -> host.questions.receive(from, question, reply);
             case PeerMessage.Answer answer -> host.questions.receive(from, answer);
+            case PeerMessage.ChecksumWanted asked -> {
+                CompletableFuture<?> unusedEnd = group(asked.group()).map(
+                        node -> node.comparisons().answer(asked.index(), asked.programVersion()))
+                        .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
+                                body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
+            }
+            case PeerMessage.LogEndWanted asked ->
+                reply.accept(new PeerMessage.Answer(asked.number(),
+                        group(asked.group()).map(RecoveryPlanner::logEnd).orElse(Bytes.EMPTY)));
+            case PeerMessage.Superseded notice -> host.node(notice.group())
+                    .ifPresent(node -> host.lifeCycle().maybeFence(node, notice.term()));
         }
     }
 
     /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */
     private void introduced(long from, PeerMessage.Introduction now, Consumer<PeerMessage> reply) {
         PeerMessage.Introduction before = host.peers.introduction(from);
+        tellOfRecovery(now.report().asks().named(), reply);
         host.introductions.receive(from, now, reply);
         if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
                 || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {

@@ -11,8 +11,9 @@ import io.jangada.raft.RaftTracer;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.ReadState;
 import io.jangada.raft.Ready;
+import io.jangada.raft.RoleName;
+import io.jangada.raft.SoftState;
 import io.jangada.raft.Status;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
@@ -25,9 +26,9 @@ import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
@@ -37,6 +38,10 @@ import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.apply.Proposer;
+import io.jangada.raftnode.checks.Comparisons;
+import io.jangada.raftnode.checks.Diagnosis;
+import io.jangada.raftnode.checks.HangReport;
+import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.Fence;
@@ -53,6 +58,7 @@ import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.CatchUps;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.log.ReplayGuard;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedMachine;
@@ -65,13 +71,18 @@ import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.LocalReads;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.sessions.CommandGate;
 import io.jangada.raftnode.sessions.SessionClock;
+import io.jangada.raftnode.sessions.SessionSetup;
+import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Inspection;
 import io.jangada.raftnode.trace.Timeline;
@@ -80,8 +91,8 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -126,11 +137,17 @@ public final class RunningNode<R> {
     private final Leadership leadership;
     private final MembershipCalls membership;
     private final KnownVersions versions;
-    private final SessionClock sessionClock;
+    private final CommandGate<R> commands;
+    private final PeerHealth health;
+    private final Comparisons comparisons;
+    private final Diagnosis diagnosis;
+    private final boolean isComparable;
     private final List<GroupPart> parts;
     private final CompletableFuture<Void> ended = new GuardedFuture<>();
     /** Whether the peers may send messages. Written by the thread that starts the group, read by the network's threads. */
     private volatile boolean isOpen;
+    /** Written by the thread that stops the group, read by any thread. */
+    private volatile String failedEntries = "";
 
     /**
      * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
@@ -144,11 +161,11 @@ public final class RunningNode<R> {
         long id = config.group();
         long memberId = host.settings.memberId();
         RandomGenerator random = host.settings.random();
+        SessionSetup sessions = host.settings.sessions(machine);
         // An observer or a state machine may start a group, so this may be a shared thread.
-        StateMachine<R> guarded = new GuardedMachine<>(machine);
+        StateMachine<R> guarded = new GuardedMachine<>(UnmarkedMachine.of(machine, sessions));
         Driver driver = new Driver();
         loop = new GroupLoop(host.nodeLoop, host.clock, host.ticks, config.tick(), driver);
-        applyLoop = host.applyPool.newLoop(loop::isStopped, loop::fail);
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
 
         // What the disk has.
@@ -169,7 +186,7 @@ public final class RunningNode<R> {
 
         // The two state machines.
         Acknowledgements acknowledgements = new Acknowledgements();
-        PeerHealth health = new PeerHealth(id, host.peers, host.heartbeats,
+        health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> acknowledgements.isIntact(peer, host.ledger.lastReport(peer, id)));
         group = new Group(config, memberId, storage.durable().term(),
                 AppliedMembership.of(applied.index(), applied.confState()), health, host.bursts);
@@ -188,13 +205,17 @@ public final class RunningNode<R> {
         voting = host.recovery.newGroup(group, loop, node, storage, start, acknowledgements,
                 new Rejoin(group, loop, health, node, proposer::propose));
         gossip = new GossipGroup(voting, new Laziness(this::lazinessChanged), this::wasRemoved,
-                new SkippedEntries(config.skippedEntries(), applied.index()));
+                new SkippedEntries(config.skippedEntries(), host.settings.standIn(machine),
+                        applied.index()));
         versions = new KnownVersions(loop, () -> host.introductions.versions().lowest(group));
-        sessionClock = new SessionClock(id, memberId,
+        commands = new CommandGate<>(group, proposer, versions, new SessionClock(id, memberId,
                 limit -> host.introductions.clocks().isOwnAhead(group, limit),
-                host.settings.sessionIdleMax().apply(machine), host.bursts);
+                sessions == null ? Duration.ZERO : sessions.limits().idleMax(), host.bursts),
+                sessions);
 
         // Applying, sending, saving and reading.
+        applyLoop = host.applyPool.newLoop(loop::isStopped, loop::fail,
+                new HangReport(group, loop, snapshots));
         applier = new EntryApplier<>(guarded, applyLoop, config.limits(), applied.index(),
                 gossip.skipped(), new ApplyAnswers<>(group, loop, applyLoop, observers, storage,
                         snapshots, host.writer, voting, node, proposer),
@@ -217,8 +238,21 @@ public final class RunningNode<R> {
         membership = new MembershipCalls(group, loop, node, health, proposer,
                 leadership.handOver());
 
-        parts = Stream.concat(Stream.of(sleep, outbox, applies, proposer, reads, voting.rejoin(),
-                membership, versions, log), leadership.parts()).toList();
+        // Checks of the program.
+        isComparable = guarded.isComparable();
+        comparisons = new Comparisons(group, loop, core, host.questions, observers,
+                new OwnChecksum(guarded, applier, applyLoop), host.settings.version());
+        diagnosis = new Diagnosis(voting, core, health, host.peers, comparisons);
+        var replays = new ReplayGuard(group, loop, log, gossip.skipped(),
+                () -> sessions == null ? 0 : sessions.configuredToIndex());
+
+        parts = Stream
+                .of(Stream.of(sleep, outbox, applies, commands, proposer, reads, voting.rejoin(),
+                        membership, versions, log, replays, comparisons, diagnosis),
+                        leadership.parts(),
+                        Stream.ofNullable(sessions).filter(SessionSetup::isAdded).map(
+                                added -> host.settings.sessionUse(id).watch(added, host.fileWork)))
+                .<GroupPart>flatMap(some -> some).toList();
         peers.start(applied.confState(), group.members(), storage.durable().index());
         snapshots.countFrom(applied.index());
         snapshots.attach(log);
@@ -237,6 +271,9 @@ public final class RunningNode<R> {
 
     private void begin() {
         observers.add(host.instruments.observer(group.id()));
+        if (isComparable) {
+            observers.add(comparisons.afterSnapshots());
+        }
         voting.votingRight().checkAnswers();
         host.groupBegins();
         loop.start();
@@ -282,7 +319,9 @@ public final class RunningNode<R> {
         @Override
         public void stopping(@Nullable Throwable failure) {
             if (failure != null) {
-                new FailureLog(group, machine, applier.failed()).log(failure);
+                FailureLog line = new FailureLog(group, machine, applier.failed().orElse(null));
+                failedEntries = line.entries();
+                line.log(failure);
             }
             loop.executeAlways(() -> {
                 node.stop();
@@ -353,9 +392,9 @@ public final class RunningNode<R> {
 
     private void end(@Nullable Throwable failure) {
         parts.forEach(GroupPart::stop);
+        long servedTerm = group.status().servedTerm();
         loop.handle(new GroupEvent.Stopped(failure));
-        ended.complete(null);
-        observers.tellStopped();
+        observers.tellStopped(servedTerm, () -> ended.complete(null));
     }
 
     private void updatePeers(GroupEvent.MembershipChanged change, boolean movesAway) {
@@ -390,40 +429,48 @@ public final class RunningNode<R> {
                         && group.status().membership().lacks(peer));
     }
 
-    public CompletableFuture<ProposalResult<R>> propose(Bytes command) {
-        return proposer.propose(command, group.status().refusal());
-    }
-
-    public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
-        return versions.areKnown(version)
-                ? propose(command)
-                : proposer.propose(command, Optional.of(DropReason.OLDER_VERSION));
-    }
-
-    /** Proposes a command that carries this member's time of day. */
-    public CompletableFuture<ProposalResult<R>> proposeTimed(Bytes command) {
-        return sessionClock.isFarAhead()
-                ? proposer.propose(command, Optional.of(DropReason.CLOCK_AHEAD))
-                : propose(command);
-    }
-
     public CompletableFuture<MembershipResult> changeMembership(ConfChange change) {
         return proposer.propose(change);
     }
 
     public CompletableFuture<GroupExport> export(Path file) {
+        ExportFile target = new ExportFile(host.settings.disk(), requireNonNull(file, "file"));
+        if (loop.isStopped()) {
+            return ended.thenCompose(ignored -> group.status().failure().isPresent()
+                    ? host.lifeCycle().exportFailed(this, target)
+                    : export(target));
+        }
+        return export(target);
+    }
+
+    private CompletableFuture<GroupExport> export(ExportFile target) {
         return new Exporter(host.settings.clusterId(), group, loop, applyLoop, storage, this,
                 new GuardedMachine<>(machine))
-                .export(new ExportFile(host.settings.disk(), requireNonNull(file, "file")), ended);
+                .export(target, ended);
+    }
+
+    public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {
+        return new RecoveryPlanner(this, health).plan(ended);
+    }
+
+    public GroupDetails details() {
+        RaftStatus status = status();
+        return new MemberDetails(group.id(), Generations.of(status.last().term()),
+                host.settings.version(), status, diagnosis.followers(),
+                diagnosis.problems(status, failedEntries));
     }
 
     public RaftStatus status() {
         BasicStatus basic = node.status();
         GroupStatus own = group.status();
-        return new RaftStatus(group.memberId(), basic.softState().leader(),
-                basic.hardState().term(), basic.softState().role(), basic.hardState().commit(),
+        boolean isStopped = loop.isStopped();
+        SoftState soft = basic.softState();
+        return new RaftStatus(group.memberId(),
+                isStopped && soft.leader() == group.memberId() ? 0 : soft.leader(),
+                basic.hardState().term(), isStopped ? RoleName.FOLLOWER : soft.role(),
+                basic.hardState().commit(),
                 applier.index(), basic.last(), log.firstIndex(), own.confState(),
-                proposer.commands().count(), reads.count(), own.votes(), loop.isStopped());
+                proposer.commands().count(), reads.count(), own.votes(), isStopped);
     }
 
     public CompletableFuture<Status> coreStatus() {
@@ -491,8 +538,16 @@ public final class RunningNode<R> {
         return versions;
     }
 
-    public SessionClock sessionClock() {
-        return sessionClock;
+    public CommandGate<R> commands() {
+        return commands;
+    }
+
+    public Comparisons comparisons() {
+        return comparisons;
+    }
+
+    StateMachine<R> machine() {
+        return machine;
     }
 
     public VotingGroup voting() {

@@ -6,7 +6,6 @@ import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.group.Laziness;
-import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.trace.internal.Inside;
@@ -51,11 +50,10 @@ public final class GroupInternals {
         }
     }
 
-    /** The sessions of clients in other processes. */
-    public RemoteSessions sessions() {
-        HostSettings host = node.host().settings();
-        return new RemoteSessions(host.identity(), node.group().config(), host.loops().clock(),
-                node.sessionClock());
+    /** The sessions of {@code node} for clients in other processes. */
+    @SuppressWarnings("unchecked") // A node and its running node have the same results.
+    public static <R> RemoteSessions<R> sessions(RaftNode<R> node) {
+        return new RemoteSessions<>((RunningNode<R>) of(node).node);
     }
 
     /** Names the commands that a lazy member may apply late, if another member has proposed them: see {@link Laziness}. */

@@ -2,52 +2,58 @@
 package io.jangada.raftnode.internal;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.sessions.SessionClock;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.wal.WalIdentity;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Encodes the commands of sessions whose clients run in other processes. The commands carry this member's time of day, so a client's
- * wrong clock cannot expire the sessions of others. Thread-safe; never blocks.
+ * Proposes the commands of sessions whose clients run in other processes. The commands carry this member's time of day, so a client's wrong
+ * clock cannot expire the sessions of others. Thread-safe; never blocks.
+ *
+ * @param <R> the state machine's result
  */
-public final class RemoteSessions {
+public final class RemoteSessions<R> {
+    private final RunningNode<R> node;
 
-    private final WalIdentity host;
-    private final GroupConfig config;
-    private final Clock time;
-    private final SessionClock clock;
+    RemoteSessions(RunningNode<R> node) {
+        this.node = node;
+    }
 
-    RemoteSessions(WalIdentity host, GroupConfig config, Clock time, SessionClock clock) {
-        this.host = host;
-        this.config = config;
-        this.time = time;
-        this.clock = clock;
+    /** See {@link OpenCalls#firstNumber}. */
+    public static long firstNumber(long random) {
+        return OpenCalls.firstNumber(random);
     }
 
     /** Whether the group runs on this member of this cluster. */
     public boolean runsOn(long clusterId, long memberId) {
+        WalIdentity host = node.host().settings().identity();
         return host.clusterId() == clusterId && host.memberId() == memberId;
     }
 
     public long group() {
-        return config.group();
+        return node.group().id();
     }
 
-    public int proposalBytesMax() {
-        return config.limits().proposalBytesMax();
+    /** The version of this member's program. */
+    public int version() {
+        return node.host().settings().version();
     }
 
-    /** Whether this member must not propose these commands now: see {@link SessionClock}. */
-    public boolean isClockFarAhead() {
-        return clock.isFarAhead();
+    public boolean hasFailed() {
+        return node.group().status().failure().isPresent();
     }
 
-    /** The command that opens a session. */
-    public Bytes open() {
-        return new SessionCommand.Open(nowMillis()).encode();
+    /** Whether the group has stopped, and the application has started it again or given it up. */
+    public boolean isReplaced() {
+        return node.loop().isStopped() && node.host().node(group()).filter(node::equals).isEmpty();
+    }
+
+    public CompletableFuture<ProposalResult<R>> open() {
+        return node.commands().open(nowMillis());
     }
 
     /** The command for one attempt of a call: see {@link SessionCommand.Call}. */
@@ -55,7 +61,17 @@ public final class RemoteSessions {
         return new SessionCommand.Call(session, number, firstOpen, nowMillis(), body).encode();
     }
 
-    private long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(time.wallNanos());
+    /** The greatest size of a {@link #call}. */
+    public int callBytesMax() {
+        return node.commands().commandBytesMax();
+    }
+
+    public CompletableFuture<ProposalResult<R>> propose(Bytes call, int version) {
+        return node.commands().proposeInSession(call, version);
+    }
+
+    /** This member's time of day. */
+    public long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(node.host().settings().loops().clock().wallNanos());
     }
 }

@@ -40,7 +40,7 @@ public final class HandOver implements GroupPart {
         return open == null ? CompletableFuture.completedFuture(null) : open.copy();
     }
 
-    /** Like {@link #begin()}, for a leader whose disk is full, or whose state machine {@code lags}. */
+    /** Like {@link #begin()}, for a leader whose disk is full, or whose state machine hangs or {@code lags}. */
     public void giveUp(boolean lags) {
         if (!lags) {
             CompletableFuture<?> unusedEnd = begin();

@@ -126,6 +126,15 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         durable = new ArrayDeque<>(durable);
     }
 
+    /** Begins to remove the entries up to {@code index}, unless the core has not heard yet that they are applied. */
+    boolean maybeCutTo(long index) {
+        if (node.status().applied() < index) {
+            return false;
+        }
+        compaction.force(index);
+        return true;
+    }
+
     /** The first index that the log still has; any thread. */
     public long firstIndex() {
         return firstIndex;

@@ -177,7 +177,10 @@ public final class GroupRecovery {
         int range = Generations.range(held.last().term());
         // A member that has lost all may have moved on from the beginning of a group: see Fence.
         boolean hasMovedOn = Generations.isEmptyStart(mark.id()) && held.last().equals(mark.id());
-        if (held.index() > 0 && !hasMovedOn && range < Generations.range(hardState.term())) {
+        boolean isSuperseded = Generations.supersedes(hardState.term(),
+                new EntryId(mark.id().term(), lastIndex));
+        if (held.index() > 0 && !hasMovedOn && !isSuperseded
+                && range < Generations.range(hardState.term())) {
             throw new IOException("group " + config.group() + " is in "
                     + Generations.describe(Generations.range(hardState.term()))
                     + ", but the state machine has the state of " + Generations.describe(range)

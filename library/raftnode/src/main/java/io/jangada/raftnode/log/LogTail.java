@@ -23,6 +23,7 @@ import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A state's position, and all entries that a member has after it, committed or not. Immutable.
@@ -66,6 +67,16 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         }
     }
 
+    /** This tail with a stand-in for each command that {@code config} skips. */
+    public LogTail skipping(GroupConfig config, UnaryOperator<Entry> standIn) {
+        return new LogTail(base, entries.stream()
+                .map(entry -> entry.type() == EntryType.NORMAL
+                        && config.skippedEntries().contains(entry.id())
+                                ? standIn.apply(entry)
+                                : entry)
+                .toList());
+    }
+
     /** The last entry. */
     public EntryId last() {
         return entries.isEmpty() ? base.last() : entries.getLast().id();
@@ -90,7 +101,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
      * Applies all entries, on the caller's thread.
      *
      * @param machine has the state at {@link #base}
-     * @param config has the limits of a batch, and the entries to skip
+     * @param config has the limits of a batch
      */
     public void applyTo(StateMachine<?> machine, GroupConfig config) {
         ConfState members = base.confState();
@@ -103,7 +114,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
                 continue;
             }
             Envelope.check(entry.data(), entry.id());
-            if (!entry.data().isEmpty() && !config.skippedEntries().contains(entry.id())) {
+            if (!entry.data().isEmpty()) {
                 commands.add(new Command(entry.id(), Envelope.body(entry.data())));
             }
         }

@@ -16,6 +16,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: the caller that adds the only task asks for a turn, and a turn that leaves tasks asks for the next one.
  */
 public final class ApplyLoop implements Executor {
+    /** Learns of a task that does not end. The node loop calls it. */
+    public interface HangListener {
+
+        /** Called every ten seconds while a task on {@code thread} has not ended. */
+        default void hangs(Thread thread) {}
+
+        default void resumed() {}
+    }
+
     private record Restore(Runnable work, Runnable then) {}
 
     private final ApplyPool pool;
@@ -26,11 +35,14 @@ public final class ApplyLoop implements Executor {
     private final AtomicInteger taskCount = new AtomicInteger();
     /** The work that may be inside the state machine. Tasks that wait do not count: a stop drops them. */
     private final WorkCount calls = new WorkCount();
+    private final StallDetector stalls = new StallDetector(1);
+    private final HangListener listener;
     private final Runnable turn = this::runTurn;
     /** The restore that the current task has asked for. Belongs to the turn. */
     private @Nullable Restore aside;
 
-    ApplyLoop(ApplyPool pool, GuardedLoop guard) {
+    ApplyLoop(ApplyPool pool, GuardedLoop guard, HangListener listener) {
+        this.listener = listener;
         this.pool = pool;
         this.guard = guard;
     }
@@ -100,13 +112,25 @@ public final class ApplyLoop implements Executor {
         return calls.close();
     }
 
+    StallDetector stalls() {
+        return stalls;
+    }
+
+    HangListener listener() {
+        return listener;
+    }
+
     private void runTurn() {
+        pool.hangs().turnBegan(this);
         int dueCount = taskCount.get();
         int count = 0;
         while (count < dueCount && aside == null) {
+            stalls.queued();
             run(tasks.remove());
+            stalls.finished();
             count++;
         }
+        pool.hangs().turnEnded(this);
         endTurn(count);
     }
 

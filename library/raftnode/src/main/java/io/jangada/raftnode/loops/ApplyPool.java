@@ -29,6 +29,7 @@ public final class ApplyPool {
     private final IntSupplier groupCount;
     private final Consumer<Throwable> failed;
     private final StallDetector stalls;
+    private final HangDetector hangs = new HangDetector();
     private final WorkCount unfinished = new WorkCount();
     /** The background threads that run a task of this pool now. */
     private final Set<Thread> borrowed = ConcurrentHashMap.newKeySet();
@@ -59,13 +60,19 @@ public final class ApplyPool {
      *
      * @param groupFailed stops the group if one of its tasks throws
      */
-    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed) {
-        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed));
+    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed,
+            ApplyLoop.HangListener listener) {
+        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed),
+                listener);
     }
 
     /** The loops that own the pool's threads. The host closes them. */
     public List<EventLoop> threads() {
         return threads;
+    }
+
+    public HangDetector hangs() {
+        return hangs;
     }
 
     /** Counts the turns of the groups. */

@@ -21,9 +21,14 @@ public final class FileWork implements Executor {
     /** Runs {@code task}, unless this object is closed. */
     @Override
     public void execute(Runnable task) {
+        maybeExecute(task);
+    }
+
+    /** Like {@link #execute}; returns false if this object is closed. */
+    public boolean maybeExecute(Runnable task) {
         synchronized (this) {
             if (isClosed) {
-                return;
+                return false;
             }
             openCount++;
         }
@@ -34,6 +39,7 @@ public final class FileWork implements Executor {
                 taskEnded();
             }
         });
+        return true;
     }
 
     /** Accepts no more tasks. The future completes when the accepted ones have ended. */

@@ -43,6 +43,15 @@ public record GuardedMachine<R>(StateMachine<R> machine) implements StateMachine
     }
 
     @Override
+    public boolean isComparable() {
+        try {
+            return machine.isComparable();
+        } finally {
+            Interrupts.clear();
+        }
+    }
+
+    @Override
     public AppliedState recover() throws IOException {
         try {
             return machine.recover();

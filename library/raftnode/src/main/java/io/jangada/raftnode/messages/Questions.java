@@ -17,9 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
- * The questions between the applications of this and other members. The network may lose a question
+ * The questions between this and other members, and between their applications. The network may lose a question
  * or its answer; the question then ends after its timeout. Thread-safe.
  */
 public final class Questions {
@@ -68,6 +69,12 @@ public final class Questions {
             throw new IllegalArgumentException("a question of " + question.size()
                     + " bytes, above " + PeerMessage.Question.BODY_BYTES_MAX);
         }
+        return ask(peer, number -> new PeerMessage.Question(number, question), patience);
+    }
+
+    /** Sends {@code peer} the message that {@code question} makes for a number, and waits for the {@code Answer} with that number. */
+    public CompletableFuture<AskResult> ask(long peer, LongFunction<PeerMessage> question,
+            Duration patience) {
         if (open.size() >= OPEN_MAX || !network.isConnected(peer)) {
             return CompletableFuture.completedFuture(new AskResult.Refused());
         }
@@ -79,7 +86,7 @@ public final class Questions {
             end(number, new AskResult.Refused());
             return future;
         }
-        network.sendNote(peer, new PeerMessage.Question(number, question).encode());
+        network.sendNote(peer, question.apply(number).encode());
         scheduleTimeoutCheck();
         return future;
     }

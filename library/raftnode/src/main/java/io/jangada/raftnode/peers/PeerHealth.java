@@ -63,10 +63,16 @@ public final class PeerHealth {
      * Without heartbeats between the hosts, the answer is false for a moment in each election timeout, when the core counts anew.
      */
     public boolean isActive(long member, Status leader) {
+        return counts(member) && isHeard(member, leader);
+    }
+
+    /** Like {@link #isActive}, but the member may have lost data, and its disk may hang. */
+    public boolean isHeard(long member, Status leader) {
         Progress progress = leader.progress().get(member);
-        return progress != null && counts(member) && (isSelf(member) || progress.isRecentActive()
-                || heartbeats.row(member, group)
-                        .equals(Row.follows(leader.basic().hardState().term())));
+        return progress != null && isReachable(member)
+                && (isSelf(member) || progress.isRecentActive()
+                        || heartbeats.row(member, group)
+                                .equals(Row.follows(leader.basic().hardState().term())));
     }
 
     /** Whether {@code peer} last said that its disk is full. */

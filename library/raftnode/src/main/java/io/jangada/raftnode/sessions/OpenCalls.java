@@ -16,10 +16,19 @@ public final class OpenCalls {
     private final TreeSet<Long> open = new TreeSet<>();
     private long last;
 
-    public OpenCalls(long session, int countMax, InstantSource clock) {
+    public OpenCalls(long session, long firstNumber, int countMax, InstantSource clock) {
+        last = firstNumber - 1;
         this.session = session;
         this.countMax = countMax;
         this.clock = clock;
+    }
+
+    /**
+     * The number of a session's first call. A cluster that has begun again gives out the IDs of the old sessions again. The random numbers
+     * of their calls tell the two clients of such an ID apart.
+     */
+    public static long firstNumber(long random) {
+        return (1L << 61) + (random >>> 3);
     }
 
     /**

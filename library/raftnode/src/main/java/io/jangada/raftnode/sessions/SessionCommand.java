@@ -2,6 +2,9 @@
 package io.jangada.raftnode.sessions;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.SessionLimits;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -10,6 +13,11 @@ import java.util.Optional;
  * fixed fields, and the body. Immutable.
  */
 public sealed interface SessionCommand {
+
+    /** Marks the bytes that release 11432c9b does not know, so that no command of its time can look like them. */
+    long MAGIC = 0xf74a_4e47_5345_5353L;
+    /** The size of {@link #MAGIC} and the limits. */
+    int LIMITS_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
     /** A command without a session. */
     record Plain(Bytes body) implements SessionCommand {}
@@ -35,6 +43,12 @@ public sealed interface SessionCommand {
     record Call(long session, long number, long firstOpen, long millis,
             Bytes body) implements SessionCommand {}
 
+    /** Sets the limits, and then applies an {@link Open} or a {@link Renew}. Release 11432c9b ignores the limits, which come last. */
+    record WithLimits(SessionCommand command, SessionLimits limits) implements SessionCommand {}
+
+    /** Stands in for a {@link Call} that the operator skips. The table then skips its repetitions too. */
+    record Skipped(long session, long number) implements SessionCommand {}
+
     /** Encodes this entry. */
     default Bytes encode() {
         return switch (this) {
@@ -42,6 +56,11 @@ public sealed interface SessionCommand {
             case Open(long millis) -> bytes(2, Bytes.EMPTY, millis);
             case Renew(long session, long millis) -> bytes(3, Bytes.EMPTY, session, millis);
             case Close(long session) -> bytes(4, Bytes.EMPTY, session);
+            case WithLimits(SessionCommand command, SessionLimits limits) ->
+                SessionRules.write(limits, new FieldWriter().bytes(command.encode()).int64(MAGIC))
+                        .toBytes();
+            case Skipped(long session, long number) ->
+                bytes(6, Bytes.EMPTY, MAGIC, session, number);
             case Call(long session, long number, long firstOpen, long millis, Bytes body) ->
                 bytes(5, body, session, number, firstOpen, millis);
         };
@@ -70,18 +89,27 @@ public sealed interface SessionCommand {
             case 2, 4 -> 1;
             case 3 -> 2;
             case 5 -> 4;
+            case 6 -> 3;
             default -> Integer.MAX_VALUE;
         };
-        if (source.remaining() / Long.BYTES < fields) {
+        if (source.remaining() / Long.BYTES < fields || (kind == 6 && source.getLong() != MAGIC)) {
             return Optional.empty();
         }
         return Optional.of(switch (kind) {
             case 1 -> new Plain(encoded.slice(1, encoded.size()));
-            case 2 -> new Open(source.getLong());
-            case 3 -> new Renew(source.getLong(), source.getLong());
+            case 2 -> maybeWithLimits(new Open(source.getLong()), source);
+            case 3 -> maybeWithLimits(new Renew(source.getLong(), source.getLong()), source);
             case 4 -> new Close(source.getLong());
+            case 6 -> new Skipped(source.getLong(), source.getLong());
             default -> new Call(source.getLong(), source.getLong(), source.getLong(),
                     source.getLong(), encoded.slice(1 + 4 * Long.BYTES, encoded.size()));
         });
+    }
+
+    private static SessionCommand maybeWithLimits(SessionCommand command, ByteBuffer rest) {
+        return rest.remaining() >= LIMITS_BYTES && rest.getLong() == MAGIC
+                ? new WithLimits(command,
+                        SessionRules.readLimits(new FieldReader(Bytes.copyOf(rest))))
+                : command;
     }
 }

@@ -6,6 +6,7 @@ import io.jangada.raftnode.SessionLimits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionTable {
     private static final int VERSION = 1;
     private static final long OVERHEAD_BYTES = 64;
+    /** The ID under which the table stores its rules: see {@link #asSession}. */
+    private static final long RULES_ID = -1;
+    /** No client has open calls whose numbers are so far apart. */
+    private static final long DISTANCE_MAX = 1L << 32;
 
     /** A session with its results by command number. */
     public static final class Entry {
@@ -47,6 +52,12 @@ public final class SessionTable {
             return number < firstOpen;
         }
 
+        /** Whether another client than the one with the call {@code number} has used this session: see {@link OpenCalls#firstNumber}. */
+        public boolean isAnothers(long number) {
+            return (firstOpen > 1 || !answers.isEmpty())
+                    && Math.abs(number - firstOpen) > DISTANCE_MAX;
+        }
+
         /** The result of {@code number}; null if the command was not applied. */
         @Nullable
         public Bytes answer(long number) {
@@ -54,7 +65,9 @@ public final class SessionTable {
         }
     }
 
-    private final SessionLimits limits;
+    private final SessionLimits configured;
+    /** Null until the first entry that needs limits, and in a table of release 11432c9b. */
+    private @Nullable SessionRules rules;
     /** In the order of their last use; the session that was idle longest comes first. */
     private final LinkedHashMap<Long, Entry> sessions = new LinkedHashMap<>();
     private long nowMillis;
@@ -63,8 +76,66 @@ public final class SessionTable {
     /** Null unless a state machine stores the table and is applying a batch. */
     private @Nullable ChangedRows changes;
 
-    public SessionTable(SessionLimits limits) {
-        this.limits = limits;
+    /** @param configured the limits for entries that come before the first one with limits */
+    public SessionTable(SessionLimits configured) {
+        this.configured = configured;
+    }
+
+    private SessionLimits limits() {
+        return rules == null ? configured : rules.limits();
+    }
+
+    public boolean hasRules() {
+        return rules != null;
+    }
+
+    boolean hasLoggedLimits() {
+        return rules != null && rules.isLogged();
+    }
+
+    /** Whether the table has applied any command of a session. */
+    public boolean isUsed() {
+        return rules != null || nowMillis > 0 || !sessions.isEmpty();
+    }
+
+    /** Makes the configured limits a part of the state, so that another configuration changes nothing. */
+    public void adoptLimits() {
+        change(new SessionRules(configured, false, List.of()));
+    }
+
+    /** Takes the limits that an entry names. */
+    public void limit(SessionLimits logged) {
+        change(new SessionRules(logged, true, rules == null ? List.of() : rules.skipped()));
+    }
+
+    /** Skips the repetitions of {@code call}, unless release 11432c9b has written the log so far. That release applied them. */
+    public void skip(SessionCommand.Skipped call) {
+        if (rules != null && rules.isLogged()) {
+            change(rules.skipping(call));
+        }
+    }
+
+    public boolean skips(SessionCommand.Call call) {
+        return rules != null && !rules.skipped().isEmpty() && rules.skipped()
+                .contains(new SessionCommand.Skipped(call.session(), call.number()));
+    }
+
+    private void change(SessionRules next) {
+        if (changes != null && !next.equals(rules)) {
+            Entry stored = asSession(next);
+            changes.put(SessionRows.key(stored, stored.firstOpen), next.encode());
+            recordSession(stored);
+        }
+        rules = next;
+    }
+
+    /* The rules are stored as the oldest session, which has long expired. So release 11432c9b reads the table, and drops the rules before
+     * they could count for its limits. */
+    private static Entry asSession(SessionRules rules) {
+        Entry stored = new Entry(RULES_ID);
+        stored.lastMillis = Long.MIN_VALUE / 2;
+        stored.answers.put(stored.firstOpen, rules.encode());
+        return stored;
     }
 
     int count() {
@@ -158,7 +229,7 @@ public final class SessionTable {
         Iterator<Entry> oldest = sessions.values().iterator();
         while (oldest.hasNext()) {
             Entry next = oldest.next();
-            if (nowMillis - next.lastMillis <= limits.idleMax().toMillis()) {
+            if (nowMillis - next.lastMillis <= limits().idleMax().toMillis()) {
                 return;
             }
             removed(next);
@@ -168,7 +239,7 @@ public final class SessionTable {
 
     private void evict() {
         Iterator<Entry> oldest = sessions.values().iterator();
-        while ((sessions.size() > limits.countMax() || bytes > limits.bytesMax())
+        while ((sessions.size() > limits().countMax() || bytes > limits().bytesMax())
                 && oldest.hasNext()) {
             removed(oldest.next());
             oldest.remove();
@@ -198,12 +269,18 @@ public final class SessionTable {
     }
 
     /** Replaces the table with a stored one, whose sessions come in the order of their last use. */
-    void replace(long storedMillis, long storedUseCount, List<Entry> stored) {
+    void replace(long storedMillis, long storedUseCount, List<Entry> stored) throws IOException {
+        rules = null;
         sessions.clear();
         bytes = 0;
         nowMillis = storedMillis;
         useCount = storedUseCount;
         for (Entry session : stored) {
+            if (session.id == RULES_ID) {
+                rules = SessionRules
+                        .decode(session.answers.getOrDefault(session.firstOpen, Bytes.EMPTY));
+                continue;
+            }
             bytes += session.bytes;
             session.answers.values().forEach(answer -> account(session, size(answer)));
             sessions.put(session.id, session);
@@ -214,13 +291,17 @@ public final class SessionTable {
     public void writeTo(DataOutputStream out) throws IOException {
         out.writeInt(VERSION);
         out.writeLong(nowMillis);
-        out.writeInt(sessions.size());
-        for (Map.Entry<Long, Entry> session : sessions.entrySet()) {
-            out.writeLong(session.getKey());
-            out.writeLong(session.getValue().firstOpen);
-            out.writeLong(session.getValue().lastMillis);
-            out.writeInt(session.getValue().answers.size());
-            for (Map.Entry<Long, Bytes> answer : session.getValue().answers.entrySet()) {
+        List<Entry> stored = new ArrayList<>(sessions.values());
+        if (rules != null) {
+            stored.addFirst(asSession(rules));
+        }
+        out.writeInt(stored.size());
+        for (Entry session : stored) {
+            out.writeLong(session.id);
+            out.writeLong(session.firstOpen);
+            out.writeLong(session.lastMillis);
+            out.writeInt(session.answers.size());
+            for (Map.Entry<Long, Bytes> answer : session.answers.entrySet()) {
                 out.writeLong(answer.getKey());
                 out.writeInt(answer.getValue().size());
                 out.write(answer.getValue().toByteArray());
@@ -234,9 +315,8 @@ public final class SessionTable {
         if (version != VERSION) {
             throw new IOException("the session table has version " + version + ", not " + VERSION);
         }
-        sessions.clear();
-        bytes = 0;
-        nowMillis = in.readLong();
+        long storedMillis = in.readLong();
+        List<Entry> stored = new ArrayList<>();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             long id = in.readLong();
@@ -252,10 +332,9 @@ public final class SessionTable {
                     throw new IOException("the session table ends in session " + id);
                 }
                 session.answers.put(number, answer);
-                session.bytes += size(answer);
             }
-            bytes += session.bytes;
-            sessions.put(id, session);
+            stored.add(session);
         }
+        replace(storedMillis, useCount, stored);
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingProposalsTest {
     private final PendingProposals<ProposalResult<String>> pending = new PendingProposals<>(0, 10,
-            new ProposalEndings<>(), () -> 1, () -> 1);
+            new ProposalEndings<>(), () -> 1, () -> 1, term -> true);
 
     /** A pending proposal with its future. */
     private final class Waiting {

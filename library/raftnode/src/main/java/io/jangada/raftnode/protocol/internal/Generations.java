@@ -43,6 +43,28 @@ public final class Generations {
         return start(2 * checked(generation) + 1);
     }
 
+    /**
+     * The entry before the first one of a group that a survivor recovers (ADR 30). Its terms are the upper half of their range.
+     *
+     * @param rank the survivor's position among the members, so that two survivors never begin the same generation
+     */
+    public static EntryId recoveredStart(EntryId last, int rank) {
+        // A group that has begun from an export may have the indexes of a later generation.
+        int before = (int) Math.max(of(last.term()), last.index() / (2 * RANGE_INDEXES));
+        EntryId start = stateStart(before + 1 + rank);
+        return new EntryId(start.term() + RANGE_TERMS / 2, start.index());
+    }
+
+    public static boolean isRecovered(long term) {
+        return range(term) % 2 == 1 && inFirstRange(term) > RANGE_TERMS / 2 && of(term) <= MAX;
+    }
+
+    /** Whether {@code term} belongs to a recovery that has replaced the generation of a log that reaches {@code end}. An empty log has nothing to lose. */
+    public static boolean supersedes(long term, EntryId end) {
+        return isRecovered(term) && range(term) > range(end.term()) && end.index() > 0
+                && !isEmptyStart(end);
+    }
+
     /** Whether a member in {@code term} has seen a campaign of its generation. Before that, it has promised nothing there. */
     public static boolean hasCampaigned(long term) {
         return inFirstRange(term) > BOOTSTRAP.term();

@@ -54,7 +54,13 @@ public sealed interface PeerMessage {
                 new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read),
                 new Kind<>(18, V4, GroupsWanted.class,
                         in -> new GroupsWanted(Run.read(in), in.int64())),
-                new Kind<>(19, V4, StoredGroups.class, StoredGroups::read)));
+                new Kind<>(19, V4, StoredGroups.class, StoredGroups::read),
+                new Kind<>(20, V4, ChecksumWanted.class,
+                        in -> new ChecksumWanted(in.int64(), in.int64(), in.int64(), in.int32())),
+                new Kind<>(21, V4, LogEndWanted.class,
+                        in -> new LogEndWanted(in.int64(), in.int64())),
+                new Kind<>(22, V4, Superseded.class,
+                        in -> new Superseded(in.int64(), in.int64()))));
 
         private Tags() {}
     }
@@ -428,7 +434,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The application's answer to the {@link Question} with this {@code number}. Its body has the same limit. */
+    /** The answer to the {@link Question}, or to another message, with this {@code number}. Its body has the same limit. */
     record Answer(long number, Bytes body) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
@@ -437,6 +443,31 @@ public sealed interface PeerMessage {
 
         private static Answer read(FieldReader in) {
             return new Answer(in.int64(), in.rest());
+        }
+    }
+
+    /** Asks for the checksum of the receiver's state after {@code index}. The {@link Answer} has it in 64 bits, or is empty. */
+    record ChecksumWanted(long number, long group, long index,
+            int programVersion) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).int64(group).int64(index).int32(programVersion);
+        }
+    }
+
+    /** Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. */
+    record LogEndWanted(long number, long group) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).int64(group);
+        }
+    }
+
+    /** A survivor has recovered {@code group}, which now has {@code term}. A receiver with an earlier generation stops for good. */
+    record Superseded(long group, long term) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(group).int64(term);
         }
     }
 }

@@ -1,0 +1,238 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import io.jangada.client.internal.AdminAnswers;
+import io.jangada.client.internal.AdminCall;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Outcome;
+import io.jangada.network.HostPort;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.GroupDetails;
+import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.Membership;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.StateComparison;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Administers the groups of a cluster from another process; {@link RaftClient#admin} returns it. The hosts must allow that: see
+ * {@code ClientService.Builder.admin}. A change goes to the group's leader. The client repeats it until its timeout while the group cannot
+ * take it. Thread-safe; all methods block.
+ */
+public final class AdminClient {
+    /** A host describes its groups without waiting for any of them. */
+    private static final Duration SURVEY_WITHIN = Duration.ofSeconds(10);
+    /** The time for a host's answer, after the host has waited as long as it may. */
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+
+    private final RaftClient client;
+    private final List<HostPort> seeds;
+    private final Duration timeout;
+
+    /**
+     * A call for one member of a group.
+     *
+     * @param whom names that member in a message
+     * @param call makes the call for the time that is left
+     * @param reached the result, if the member's view shows that an earlier attempt has succeeded
+     */
+    private record Job<T>(String whom, Function<GroupSurvey, Optional<GroupDetails>> member,
+            Function<Duration, AdminCall> call, Function<FieldReader, T> result,
+            Function<GroupDetails, Optional<T>> reached) {}
+
+    AdminClient(RaftClient client, List<HostPort> seeds, Duration timeout) {
+        this.client = client;
+        this.seeds = seeds;
+        this.timeout = timeout;
+    }
+
+    /** Describes the groups of the seeds, and of all hosts that share a group with a described one. It wakes none. Throws if no host answers. */
+    public GroupSurvey list() throws AdminException, InterruptedException {
+        return survey(AdminCall.Verb.LIST, Long.MIN_VALUE, seeds);
+    }
+
+    /** Describes one group. Throws if no host that answers has started it. */
+    public GroupSurvey show(long group) throws AdminException, InterruptedException {
+        GroupSurvey survey = survey(AdminCall.Verb.SHOW, group, seeds);
+        if (survey.groups().isEmpty()) {
+            survey = survey(AdminCall.Verb.SHOW, group,
+                    Stream.concat(seeds.stream(), list().hosts().values().stream()).toList());
+        }
+        if (survey.groups().isEmpty()) {
+            throw new AdminException(Failure.NOT_HERE,
+                    "no known host has started group " + group + silence(survey));
+        }
+        return survey;
+    }
+
+    /** See {@link Membership#addVoter}. The member's host must have started the group with {@code GroupStart.JOIN}. Returns the new membership. */
+    public ConfState addVoter(long group, Member member)
+            throws AdminException, InterruptedException {
+        return change(group, AdminCall.Verb.ADD_VOTER, 0, List.of(member));
+    }
+
+    /** See {@link Membership#addLearner(Member)}. Returns the new membership. */
+    public ConfState addLearner(long group, Member member)
+            throws AdminException, InterruptedException {
+        return change(group, AdminCall.Verb.ADD_LEARNER, 0, List.of(member));
+    }
+
+    /** See {@link Membership#remove}. Returns the new membership. */
+    public ConfState remove(long group, long member) throws AdminException, InterruptedException {
+        return change(group, AdminCall.Verb.REMOVE, member, List.of());
+    }
+
+    /** See {@link Membership#move}, and {@link #addVoter} for the new host. Returns the new membership. */
+    public ConfState move(long group, long from, Member to)
+            throws AdminException, InterruptedException {
+        return change(group, AdminCall.Verb.MOVE, from, List.of(to));
+    }
+
+    /** Makes the voter {@code to} the leader, unless it is. */
+    public void transferLeadership(long group, long to)
+            throws AdminException, InterruptedException {
+        List<Member> target = List.of(new Member(to, List.of()));
+        run(group,
+                new Job<>("leader", survey -> survey.leader(group),
+                        left -> new AdminCall(AdminCall.Verb.TRANSFER, 0, target, "", left),
+                        FieldReader::rest, ignored -> Optional.empty()));
+    }
+
+    /** See {@link RaftNode#takeSnapshot}. */
+    public AppliedState takeSnapshot(long group, long member)
+            throws AdminException, InterruptedException {
+        return run(group, onMember(group, member, new AdminCall(AdminCall.Verb.SNAPSHOT, timeout),
+                AdminAnswers::snapshot));
+    }
+
+    /** See {@link RaftNode#export}. The member's host writes or replaces the file {@code name} in its directory for exports. */
+    public GroupExport export(long group, long member, String name)
+            throws AdminException, InterruptedException {
+        return run(group,
+                onMember(group, member,
+                        new AdminCall(AdminCall.Verb.EXPORT, 0, List.of(), name, timeout),
+                        AdminAnswers::export));
+    }
+
+    /** See {@link RaftNode#compareMembers}. */
+    public StateComparison compare(long group) throws AdminException, InterruptedException {
+        return run(group,
+                new Job<>("member", survey -> survey.latest(group),
+                        left -> new AdminCall(AdminCall.Verb.COMPARE, left),
+                        AdminAnswers::comparison, ignored -> Optional.empty()));
+    }
+
+    private GroupSurvey survey(AdminCall.Verb verb, long group, List<HostPort> first)
+            throws AdminException, InterruptedException {
+        return new Surveyor(client,
+                new AdminCall(verb, Collections.min(List.of(timeout, SURVEY_WITHIN))), group)
+                .survey(first);
+    }
+
+    private ConfState change(long group, AdminCall.Verb verb, long leaving, List<Member> added)
+            throws AdminException, InterruptedException {
+        Predicate<ConfState> isMade = now -> !now.isJoint() && !now.voters().contains(leaving)
+                && !now.learners().contains(leaving)
+                && added.stream().map(Member::id)
+                        .allMatch((verb == AdminCall.Verb.ADD_LEARNER
+                                ? now.learners()
+                                : now.voters())::contains);
+        return run(group, new Job<>("leader", survey -> survey.leader(group),
+                left -> new AdminCall(verb, leaving, added, "", left), AdminAnswers::members,
+                leader -> Optional.of(leader.status().confState()).filter(isMade)));
+    }
+
+    private static <T> Job<T> onMember(long group, long member, AdminCall call,
+            Function<FieldReader, T> result) {
+        return new Job<>("member " + Long.toHexString(member),
+                survey -> survey.members(group).stream()
+                        .filter(one -> one.status().memberId() == member).findFirst(),
+                ignored -> call, result, ignored -> Optional.empty());
+    }
+
+    private <T> T run(long group, Job<T> job) throws AdminException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        GroupSurvey survey = show(group);
+        boolean isInDoubt = false;
+        for (int round = 1;; round++) {
+            Optional<T> reached = isInDoubt
+                    ? job.member().apply(survey).flatMap(job.reached())
+                    : Optional.empty();
+            if (reached.isPresent()) {
+                return reached.get();
+            }
+            Outcome outcome = attempt(group, job, survey,
+                    Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
+            if (!(outcome instanceof Outcome.Failed(Failure failure, String why))) {
+                return decode(outcome, job.result());
+            }
+            isInDoubt |= failure.leavesDoubt();
+            long pauseNanos = Pauses.nanosAfter(round);
+            if (failure == Failure.INVALID || failure == Failure.DENIED
+                    || failure == Failure.RESULT_LOST
+                    || deadlineNanos - System.nanoTime() <= pauseNanos) {
+                throw new AdminException(isInDoubt ? Failure.UNKNOWN : failure, why);
+            }
+            TimeUnit.NANOSECONDS.sleep(pauseNanos);
+            survey = refreshed(group, survey);
+        }
+    }
+
+    /* The only seed may be the host that the change has removed. */
+    private GroupSurvey refreshed(long group, GroupSurvey before) throws InterruptedException {
+        try {
+            return survey(AdminCall.Verb.SHOW, group,
+                    Stream.concat(seeds.stream(), before.hosts().values().stream()).toList());
+        } catch (AdminException silent) {
+            return before;
+        }
+    }
+
+    private Outcome attempt(long group, Job<?> job, GroupSurvey survey, Duration left)
+            throws InterruptedException {
+        Optional<HostPort> address = job.member().apply(survey)
+                .map(one -> survey.hosts().get(one.status().memberId()));
+        if (address.isEmpty()) {
+            return new Outcome.Failed(Failure.REFUSED, "group " + group + " has no " + job.whom()
+                    + " among the hosts that answer" + silence(survey));
+        }
+        Outcome outcome = await(client.ask(address.get(), group, job.call().apply(left).operation(),
+                Collections.min(List.of(left.plus(ANSWER_WITHIN), RaftClient.TIMEOUT_MAX))));
+        return outcome instanceof Outcome.Failed(Failure failure, String why)
+                ? new Outcome.Failed(failure, address.get() + ": " + why)
+                : outcome;
+    }
+
+    private static String silence(GroupSurvey survey) {
+        return survey.unanswered().isEmpty() ? "" : "; " + Surveyor.describe(survey.unanswered());
+    }
+
+    static Outcome await(CompletableFuture<Outcome> outcome) throws InterruptedException {
+        try {
+            return outcome.get();
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    static <T> T decode(Outcome done, Function<FieldReader, T> result) throws AdminException {
+        try {
+            return result.apply(new FieldReader(((Outcome.Done) done).value()));
+        } catch (RuntimeException malformed) {
+            throw new AdminException(Failure.RESULT_LOST,
+                    "a host's answer is malformed: " + malformed.getMessage());
+        }
+    }
+}

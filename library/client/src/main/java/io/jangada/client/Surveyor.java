@@ -1,0 +1,102 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import io.jangada.client.internal.AdminAnswers;
+import io.jangada.client.internal.AdminCall;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.HostAddress;
+import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.Placement;
+import io.jangada.network.HostPort;
+import io.jangada.raftnode.GroupDetails;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Asks the seeds about their groups, then the other members of those groups, and so on. For one survey in one thread, which it blocks. */
+final class Surveyor {
+    private record Question(HostPort address, boolean isFirstPage,
+            CompletableFuture<Outcome> outcome) {}
+
+    private final RaftClient client;
+    private final AdminCall call;
+    private final long firstGroup;
+    private final ArrayDeque<Question> open = new ArrayDeque<>();
+    private final Set<HostPort> asked = new HashSet<>();
+    private final Set<HostAddress> named = new LinkedHashSet<>();
+    private final Map<Long, HostPort> answered = new TreeMap<>();
+    private final Map<HostPort, Outcome.Failed> failures = new LinkedHashMap<>();
+    private final List<GroupDetails> details = new ArrayList<>();
+
+    /** @param call lists the groups from {@code firstGroup} on, or shows that one */
+    Surveyor(RaftClient client, AdminCall call, long firstGroup) {
+        this.client = client;
+        this.call = call;
+        this.firstGroup = firstGroup;
+    }
+
+    /** Throws if no host answers. */
+    GroupSurvey survey(Collection<HostPort> seeds) throws AdminException, InterruptedException {
+        seeds.forEach(this::maybeAsk);
+        while (!open.isEmpty()) {
+            take(open.remove());
+            if (open.isEmpty()) { // A seed may reach a member under another name.
+                named.stream().filter(host -> !answered.containsKey(host.memberId()))
+                        .map(HostAddress::address).forEach(this::maybeAsk);
+            }
+        }
+        Map<HostPort, String> unanswered = new LinkedHashMap<>();
+        failures.forEach((address, failed) -> unanswered.put(address, failed.explanation()));
+        if (answered.isEmpty()) {
+            boolean isDenied = failures.values().stream()
+                    .anyMatch(failed -> failed.failure() == Failure.DENIED);
+            throw new AdminException(isDenied ? Failure.DENIED : Failure.UNREACHABLE,
+                    describe(unanswered));
+        }
+        return new GroupSurvey(details, answered, unanswered);
+    }
+
+    static String describe(Map<HostPort, String> unanswered) {
+        return unanswered.entrySet().stream().map(host -> host.getKey() + ": " + host.getValue())
+                .collect(Collectors.joining("; "));
+    }
+
+    private void maybeAsk(HostPort address) {
+        if (asked.size() < Placement.HOSTS_MAX && asked.add(address)) {
+            ask(address, firstGroup);
+        }
+    }
+
+    private void ask(HostPort address, long group) {
+        open.add(new Question(address, group == firstGroup,
+                client.ask(address, group, call.operation(), call.within())));
+    }
+
+    private void take(Question question) throws AdminException, InterruptedException {
+        Outcome outcome = AdminClient.await(question.outcome());
+        if (outcome instanceof Outcome.Failed failed) {
+            failures.put(question.address(), failed);
+            return;
+        }
+        AdminAnswers.Page page = AdminClient.decode(outcome, AdminAnswers::page);
+        if (answered.putIfAbsent(page.memberId(), question.address()) != null
+                && question.isFirstPage()) {
+            return;
+        }
+        details.addAll(page.groups());
+        named.addAll(page.hosts());
+        if (page.groups().size() == AdminAnswers.PAGE_GROUPS_MAX
+                && page.groups().getLast().group() < Long.MAX_VALUE) {
+            ask(question.address(), page.groups().getLast().group() + 1);
+        }
+    }
+}

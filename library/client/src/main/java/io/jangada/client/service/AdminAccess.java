@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.service;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Says who may administer the groups of a host through its {@link ClientService}. Immutable. */
+public final class AdminAccess {
+    /** Empty for loopback. */
+    private final Set<String> commonNames;
+    private final @Nullable Path exportDirectory;
+
+    private AdminAccess(Set<String> commonNames, @Nullable Path exportDirectory) {
+        this.commonNames = commonNames;
+        this.exportDirectory = exportDirectory;
+    }
+
+    /** Every connection from a loopback address. That includes all users of this machine, and all clients of a proxy or a sidecar on it. */
+    public static AdminAccess loopback() {
+        return new AdminAccess(Set.of(), null);
+    }
+
+    /**
+     * The callers whose certificates have one of these common names. The service must {@linkplain ClientService.Builder#tls demand}
+     * certificates.
+     *
+     * @throws IllegalArgumentException if there is no name, or one is blank
+     */
+    public static AdminAccess certificates(Set<String> commonNames) {
+        if (commonNames.isEmpty() || commonNames.stream().anyMatch(String::isBlank)) {
+            throw new IllegalArgumentException("commonNames is " + commonNames
+                    + ": name at least one certificate, and leave no name blank");
+        }
+        return new AdminAccess(Set.copyOf(commonNames), null);
+    }
+
+    /** This access, with the right to write exports into {@code directory}. It must exist, and should hold nothing else. */
+    public AdminAccess withExportDirectory(Path directory) {
+        return new AdminAccess(commonNames, requireNonNull(directory, "directory"));
+    }
+
+    boolean needsCertificates() {
+        return !commonNames.isEmpty();
+    }
+
+    boolean allows(Caller caller) {
+        return needsCertificates()
+                ? caller.commonName().filter(commonNames::contains).isPresent()
+                : caller.address().getAddress().isLoopbackAddress();
+    }
+
+    Optional<Path> exportDirectory() {
+        return Optional.ofNullable(exportDirectory);
+    }
+}

@@ -1,0 +1,179 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client.service;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.jangada.client.internal.AdminAnswers;
+import io.jangada.client.internal.AdminCall;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Operation;
+import io.jangada.client.internal.Outcome;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.ChangeRefusal;
+import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.TransferResult;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the calls of operators on all groups of a host, served or not. Belongs to the service's loop; the groups' threads convert the results. */
+final class Administration {
+    private static final Logger LOGGER = System.getLogger(ClientService.class.getName());
+    /** An unfinished export ends in ".part". */
+    private static final Pattern FILE_NAME = Pattern
+            .compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}(?<!\\.part)");
+
+    private final RaftHost host;
+    /** Null if administration is off. */
+    private final @Nullable AdminAccess access;
+    private final KnownHosts known;
+    private final Warnings warnings;
+    private final Set<String> openExports = ConcurrentHashMap.newKeySet();
+
+    Administration(RaftHost host, @Nullable AdminAccess access, KnownHosts known,
+            Warnings warnings) {
+        this.host = host;
+        this.access = access;
+        this.known = known;
+        this.warnings = warnings;
+    }
+
+    /** The future never completes exceptionally. */
+    CompletableFuture<Outcome> run(long group, Operation.Admin operation, Caller caller) {
+        if (access == null || !access.allows(caller)) {
+            warnings.warn("refused a call of administration", "from=" + caller);
+            return failed(Failure.DENIED,
+                    access == null
+                            ? "administration is off: see ClientService.Builder.admin"
+                            : "this caller may not administer the host");
+        }
+        try {
+            return run(group, AdminCall.of(operation), caller)
+                    .exceptionally(wrapped -> new Outcome.Failed(Failure.INVALID,
+                            describe(requireNonNullElse(wrapped.getCause(), wrapped))));
+        } catch (RuntimeException invalid) {
+            return failed(Failure.INVALID, "the call is invalid: " + describe(invalid));
+        }
+    }
+
+    private CompletableFuture<Outcome> run(long group, AdminCall call, Caller caller) {
+        if (call.verb() == AdminCall.Verb.LIST || call.verb() == AdminCall.Verb.SHOW) {
+            return CompletableFuture.completedFuture(page(call.verb() == AdminCall.Verb.SHOW
+                    ? Stream.of(group)
+                    : host.startedGroups().stream().filter(id -> id >= group)));
+        }
+        RaftNode<?> node = host.node(group).orElse(null);
+        if (node == null) {
+            return failed(Failure.NOT_HERE, "the host has not started group " + group);
+        }
+        LOGGER.log(Level.INFO,
+                "administration call=" + call.verb() + " group=" + group + " leaving="
+                        + Long.toHexString(call.leaving())
+                        + " members="
+                        + call.members().stream().map(one -> Long.toHexString(one.id())).toList()
+                        + " from=" + caller);
+        return switch (call.verb()) {
+            case ADD_VOTER ->
+                changed(node.membership().addVoter(call.members().getFirst(), call.within()));
+            case ADD_LEARNER -> changed(node.membership().addLearner(call.members().getFirst()));
+            case REMOVE -> changed(node.membership().remove(call.leaving()));
+            case MOVE -> changed(node.membership().move(call.leaving(), call.members().getFirst(),
+                    call.within()));
+            case TRANSFER -> transfer(node, call.members().getFirst().id());
+            case SNAPSHOT -> node.takeSnapshot().thenApply(at -> done(AdminAnswers.encode(at)));
+            case EXPORT -> export(node, call.name());
+            case COMPARE -> node.compareMembers(call.within())
+                    .thenApply(found -> done(AdminAnswers.encode(found)));
+            case LIST, SHOW -> throw new IllegalStateException(call.verb() + " needs no node");
+        };
+    }
+
+    private Outcome page(Stream<Long> groups) {
+        List<RaftNode<?>> nodes = groups.flatMap(id -> host.node(id).stream())
+                .limit(AdminAnswers.PAGE_GROUPS_MAX).toList();
+        List<Member> members = nodes.stream().flatMap(node -> node.members().stream()).distinct()
+                .toList();
+        return done(AdminAnswers.encode(new AdminAnswers.Page(host.memberId(),
+                nodes.stream().map(RaftNode::details).toList(), known.locate(members))));
+    }
+
+    private static CompletableFuture<Outcome> changed(CompletableFuture<ChangeResult> change) {
+        return change.thenApply(result -> switch (result) {
+            case ChangeResult.Done(ConfState members) -> done(AdminAnswers.encode(members));
+            // A member that has not caught up has had all the caller's time.
+            case ChangeResult.Refused refused when refused
+                    .reason() == ChangeRefusal.NOT_CAUGHT_UP ->
+                new Outcome.Failed(Failure.INVALID,
+                        refused.explanation()
+                                + "; it stays a learner: start the group there with GroupStart.JOIN and repeat the call, or remove it");
+            case ChangeResult.Refused refused ->
+                new Outcome.Failed(refused.reason().mayRetry() ? Failure.REFUSED : Failure.INVALID,
+                        refused.explanation());
+            case ChangeResult.Unknown unknown ->
+                new Outcome.Failed(Failure.UNKNOWN, "the change has no result: " + unknown.cause());
+        });
+    }
+
+    private static CompletableFuture<Outcome> transfer(RaftNode<?> node, long to) {
+        if (!node.status().confState().voters().contains(to)) {
+            return failed(Failure.INVALID, "member " + Long.toHexString(to) + " is no voter");
+        }
+        if (node.status().leader() == to) {
+            return CompletableFuture.completedFuture(done(Bytes.EMPTY));
+        }
+        return node.transferLeadership(to).thenApply(result -> switch (result) {
+            case TransferResult.Transferred ignored -> done(Bytes.EMPTY);
+            case TransferResult.Refused refused ->
+                new Outcome.Failed(Failure.REFUSED, "the member refuses: " + refused.reason());
+            // The leader takes no commands during a transfer, so the client must not repeat it.
+            case TransferResult.TimedOut ignored -> new Outcome.Failed(Failure.RESULT_LOST,
+                    "member " + Long.toHexString(to) + " has not taken over in time");
+        });
+    }
+
+    private CompletableFuture<Outcome> export(RaftNode<?> node, String name) {
+        Optional<Path> directory = requireNonNull(access).exportDirectory();
+        if (directory.isEmpty()) {
+            return failed(Failure.INVALID,
+                    "the host has no directory for exports: see AdminAccess.withExportDirectory");
+        }
+        if (!FILE_NAME.matcher(name).matches()) {
+            return failed(Failure.INVALID, "the name \"" + name
+                    + "\" must have 1 to 128 letters, digits, dots, hyphens and underscores, begin with a letter or a digit, and not end in .part");
+        }
+        if (!openExports.add(name)) {
+            return failed(Failure.REFUSED, "the host is still writing " + name);
+        }
+        return node.export(directory.get().resolve(name))
+                .whenComplete((ignored, failure) -> openExports.remove(name))
+                .thenApply(export -> done(AdminAnswers.encode(export)));
+    }
+
+    private static String describe(Throwable failure) {
+        return failure instanceof IOException || failure.getMessage() == null
+                ? failure.toString()
+                : failure.getMessage();
+    }
+
+    private static Outcome done(Bytes result) {
+        return new Outcome.Done(0, result);
+    }
+
+    private static CompletableFuture<Outcome> failed(Failure failure, String why) {
+        return CompletableFuture.completedFuture(new Outcome.Failed(failure, why));
+    }
+}

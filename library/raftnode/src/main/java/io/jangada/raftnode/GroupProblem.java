@@ -1,0 +1,34 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+/** A reason why a member does not serve its group as it should. Immutable. Only Jangada implements this interface. */
+public interface GroupProblem {
+    /** An exception has stopped the group on this member. */
+    String FAILED = "failed";
+    /** The application has stopped the group on this member. */
+    String STOPPED = "stopped";
+    /** The group has removed this member. */
+    String REMOVED = "removed";
+    /** This member joins, and has not received a snapshot yet. */
+    String NO_STATE = "no-state";
+    /** This member knows no leader. */
+    String NO_LEADER = "no-leader";
+    /** This member has lost data, and does not vote before its repair. */
+    String LOST_DATA = "lost-data";
+    /** This member refuses commands, because its disk or those of too many others are full. */
+    String DISK_FULL = "disk-full";
+    /** This host's log waits for its disk. */
+    String DISK_HANGS = "disk-hangs";
+    /** A call of this group's state machine has not returned for ten seconds. */
+    String APPLY_HANGS = "apply-hangs";
+    /** Committed entries wait, because all apply threads of this host are busy. */
+    String APPLY_BLOCKED = "apply-blocked";
+    /** A comparison by this member has found different states, and no later one has cleared those members. */
+    String MEMBERS_DIFFER = "members-differ";
+
+    /** One of the constants, or a kind of a later release. */
+    String kind();
+
+    /** The details, for people. */
+    String explanation();
+}

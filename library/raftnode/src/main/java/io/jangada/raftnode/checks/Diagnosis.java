@@ -1,0 +1,158 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.checks;
+
+import io.jangada.raft.RawNode;
+import io.jangada.raft.Status;
+import io.jangada.raftnode.FollowerDetails;
+import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Stalls;
+import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Describes a group for an operator. At each tick it copies what only the node loop may ask the core and {@link PeerHealth}. So a
+ * description wakes no group, and waits for no loop. Belongs to the node loop, except {@link #followers} and {@link #problems}.
+ */
+public final class Diagnosis implements GroupPart {
+    private record Seen(long member, long match, long lagEntries, boolean isHeard,
+            long heardNanos) {}
+
+    private final Group group;
+    private final GroupLoop loop;
+    private final RawNode core;
+    private final PeerHealth health;
+    private final Peers peers;
+    private final VotingGroup voting;
+    private final Comparisons comparisons;
+    /* Written by the node loop, read by any thread. */
+    private volatile List<Seen> followers = List.of();
+    private volatile List<Long> missingVoters = List.of();
+
+    public Diagnosis(VotingGroup voting, RawNode core, PeerHealth health, Peers peers,
+            Comparisons comparisons) {
+        group = voting.group();
+        loop = voting.loop();
+        this.voting = voting;
+        this.core = core;
+        this.health = health;
+        this.peers = peers;
+        this.comparisons = comparisons;
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        followers = group.leads() ? sample(core.status()) : List.of();
+        missingVoters = group.status().leader() != 0
+                ? List.of()
+                : group.status().electorate().voters().stream()
+                        .filter(voter -> !health.counts(voter)).sorted().toList();
+    }
+
+    private List<Seen> sample(Status leader) {
+        List<Seen> now = new ArrayList<>(leader.progress().size());
+        leader.progress().forEach((member, progress) -> {
+            if (member != group.memberId()) {
+                boolean isHeard = health.isHeard(member, leader);
+                long lagEntries = leader.basic().last().index() - (progress.match() == 0
+                        ? voting.storage().firstIndex() - 1
+                        : progress.match());
+                now.add(new Seen(member, progress.match(), lagEntries, isHeard,
+                        isHeard ? loop.nanos() : heardNanos(member)));
+            }
+        });
+        return now;
+    }
+
+    /* If the member was heard at the last tick, the group may have slept until the member fell silent. */
+    private long heardNanos(long member) {
+        return followers.stream().filter(seen -> seen.member() == member && !seen.isHeard())
+                .mapToLong(Seen::heardNanos).findFirst().orElse(loop.nanos());
+    }
+
+    public List<FollowerDetails> followers() {
+        boolean isAsleep = group.status().isAsleep();
+        return followers.stream().filter(ignored -> group.leads())
+                .sorted(Comparator.comparingLong(Seen::member))
+                .<FollowerDetails>map(seen -> new MemberDetails.Follower(seen.member(),
+                        seen.match(), seen.lagEntries(),
+                        Duration.ofNanos(Math.min(loop.nanos() - seen.heardNanos(),
+                                isAsleep && seen.isHeard()
+                                        ? peers.introductionAgeNanos(seen.member())
+                                        : Long.MAX_VALUE))))
+                .toList();
+    }
+
+    /** @param failedEntries names the entries for which the state machine has thrown */
+    public List<GroupProblem> problems(RaftStatus raft, String failedEntries) {
+        GroupStatus status = group.status();
+        if (status.isStopped()) {
+            return List.of(status.failure()
+                    .map(cause -> new Problem(GroupProblem.FAILED,
+                            "the group has failed" + failedEntries + ": " + cause))
+                    .orElse(new Problem(GroupProblem.STOPPED,
+                            "the program has stopped the group")));
+        }
+        List<GroupProblem> problems = new ArrayList<>();
+        addMembership(status, problems);
+        if (voting.votingRight().state() == VotingRight.State.LOST_DATA) {
+            problems.add(new Problem(GroupProblem.LOST_DATA,
+                    "the member has lost data, and waits for a leader to repair it"));
+        }
+        if (status.isOwnDiskFull() || status.refusal().isPresent()) {
+            problems.add(new Problem(GroupProblem.DISK_FULL,
+                    status.isOwnDiskFull()
+                            ? "the member's disk is full"
+                            : "the disks of too many other members are full"));
+        }
+        addStalls(raft, problems);
+        comparisons.difference()
+                .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
+                        "the states of the members " + Comparisons.hex(found.differing())
+                                + " differ at index " + found.index())));
+        return problems;
+    }
+
+    private void addMembership(GroupStatus status, List<GroupProblem> problems) {
+        List<Long> missing = missingVoters;
+        if (status.isRemoved()) {
+            problems.add(new Problem(GroupProblem.REMOVED, "the group has removed the member"));
+        } else if (!status.membership().isKnown()) {
+            problems.add(new Problem(GroupProblem.NO_STATE,
+                    "the member waits until the group adds it, and sends it a snapshot"));
+        } else if (status.leader() == 0) {
+            problems.add(new Problem(GroupProblem.NO_LEADER,
+                    status.isMajority(voter -> !missing.contains(voter))
+                            ? "the member knows no leader, although it reaches a majority of the hosts"
+                            : "no majority: the voters " + Comparisons.hex(missing)
+                                    + " are unreachable, stopped, or unable to vote"));
+        }
+    }
+
+    private void addStalls(RaftStatus raft, List<GroupProblem> problems) {
+        Stalls stalls = peers.stalls(group.memberId());
+        if (stalls.disk()) {
+            problems.add(new Problem(GroupProblem.DISK_HANGS, "the log waits for the disk"));
+        }
+        if (group.status().hangs()) {
+            problems.add(new Problem(GroupProblem.APPLY_HANGS,
+                    "a call of the state machine does not return, after index " + raft.applied()
+                            + "; the host has logged its stack"));
+        } else if (stalls.apply() && raft.applied() < raft.commit()) {
+            problems.add(new Problem(GroupProblem.APPLY_BLOCKED,
+                    "long calls of state machines hold all apply threads of the host"));
+        }
+    }
+}

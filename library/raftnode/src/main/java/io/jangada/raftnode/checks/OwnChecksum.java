@@ -1,0 +1,75 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.checks;
+
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.apply.AppliedIndex;
+import io.jangada.raftnode.apply.EntryApplier;
+import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.status.internal.StateChecksums;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the checksum of this member's state after a given entry. A new request ends one that still waits. Thread-safe. */
+public final class OwnChecksum {
+    private static final Logger LOGGER = Loggers.named("RaftNode");
+
+    private final StateMachine<?> machine;
+    private final EntryApplier<?> applier;
+    private final ApplyLoop applyLoop;
+    private final AtomicReference<@Nullable Request> waiting = new AtomicReference<>();
+
+    public OwnChecksum(StateMachine<?> machine, EntryApplier<?> applier, ApplyLoop applyLoop) {
+        this.machine = machine;
+        this.applier = applier;
+        this.applyLoop = applyLoop;
+    }
+
+    /** The result is empty if the state has passed {@code index}, or cannot be written. It never comes if the state does not get there. */
+    CompletableFuture<OptionalLong> at(long index) {
+        Request request = new Request();
+        Request before = waiting.getAndSet(request);
+        if (before != null) {
+            before.checksum.complete(OptionalLong.empty());
+            applier.forgetOver();
+        }
+        applier.endBatchAt(index);
+        applier.await(index, request);
+        return request.checksum;
+    }
+
+    private final class Request implements AppliedIndex.Waiter {
+        private final CompletableFuture<OptionalLong> checksum = new CompletableFuture<>();
+
+        @Override
+        public void ready(long index) {
+            if (waiting.compareAndSet(this, null) && !isOver() && applier.index() == index) {
+                StateSnapshot state = machine.snapshot();
+                applyLoop.executeBeside(() -> checksum.complete(compute(state)));
+            } else {
+                checksum.complete(OptionalLong.empty());
+            }
+        }
+
+        @Override
+        public boolean isOver() {
+            return checksum.isDone();
+        }
+    }
+
+    private static OptionalLong compute(StateSnapshot state) {
+        try (state) {
+            return OptionalLong.of(StateChecksums.of(state));
+        } catch (IOException | RuntimeException | StackOverflowError | LinkageError
+                | AssertionError failed) {
+            LOGGER.log(Level.DEBUG, "no checksum of the state", failed); // The next snapshot fails too, and reports it.
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.sessions;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.apply.Proposer;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.membership.KnownVersions;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this member proposes a command, and in which form. It checks the disks, the members' versions and the clock, and puts the
+ * limits of the sessions into the log. Thread-safe, except the methods of a {@link GroupPart}.
+ *
+ * @param <R> the result of a command
+ */
+public final class CommandGate<R> implements GroupPart {
+    /** No session has this ID, and the table's time never goes back. */
+    private static final SessionCommand NO_EFFECT = new SessionCommand.Renew(0, 0);
+
+    private final Group group;
+    private final Proposer<R> proposer;
+    private final KnownVersions versions;
+    private final SessionClock clock;
+    private final @Nullable SessionSetup sessions;
+    private long limitsDueTick;
+
+    /** @param sessions null if the state machine has none */
+    public CommandGate(Group group, Proposer<R> proposer, KnownVersions versions,
+            SessionClock clock, @Nullable SessionSetup sessions) {
+        this.group = group;
+        this.proposer = proposer;
+        this.versions = versions;
+        this.clock = clock;
+        this.sessions = sessions;
+    }
+
+    /**
+     * Proposes a command that needs {@code version} of the program.
+     *
+     * @param term the term in which this member must lead; 0 for any leader
+     */
+    public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version, long term) {
+        Bytes logged = requireNonNull(command, "command");
+        int needed = version;
+        if (sessions != null && sessions.isAdded()) {
+            logged = sessions.toLog(command);
+            needed = SessionSetup.isMarked(logged)
+                    ? Math.max(version, sessions.addedVersion())
+                    : version;
+        } else if (SessionSetup.isMarked(command)) {
+            throw new IllegalArgumentException("the command begins with the bytes "
+                    + Long.toHexString(SessionCommand.MAGIC) + ", which are reserved for sessions");
+        }
+        return proposer.propose(logged, term, refusal(needed, term));
+    }
+
+    private Optional<DropReason> refusal(int version, long term) {
+        if (term != 0 && (!group.leads() || group.status().term() != term)) {
+            return Optional.of(DropReason.LEADER_CHANGED);
+        }
+        return version > 1 && !versions.areKnown(version)
+                ? Optional.of(DropReason.OLDER_VERSION)
+                : group.status().refusal();
+    }
+
+    /** Opens a session at the time {@code millis}, and makes this member's limits those of the group. */
+    public CompletableFuture<ProposalResult<R>> open(long millis) {
+        return unlessAhead(withLimits(new SessionCommand.Open(millis)), 1);
+    }
+
+    /** Proposes a call or a renewal. The limits go first, unless this member knows that the log has some. */
+    public CompletableFuture<ProposalResult<R>> proposeInSession(Bytes command, int version) {
+        if (sessions == null || sessions.hasLoggedLimits() || command.size() > commandBytesMax()) {
+            return unlessAhead(command, version);
+        }
+        return proposeLimits().thenCompose(result -> switch (result) {
+            case ProposalResult.Applied<R> ignored -> unlessAhead(command, version);
+            case ProposalResult.Refused<R> refused -> CompletableFuture.completedFuture(refused);
+            case ProposalResult.Unknown<R> ignored ->
+                proposer.propose(command, 0, Optional.of(DropReason.NO_ANSWER));
+        });
+    }
+
+    private CompletableFuture<ProposalResult<R>> unlessAhead(Bytes command, int version) {
+        return clock.isFarAhead()
+                ? proposer.propose(command, 0, Optional.of(DropReason.CLOCK_AHEAD))
+                : propose(command, version, 0);
+    }
+
+    private CompletableFuture<ProposalResult<R>> proposeLimits() {
+        return propose(withLimits(NO_EFFECT), 1, 0);
+    }
+
+    private Bytes withLimits(SessionCommand command) {
+        return (sessions == null
+                ? command
+                : new SessionCommand.WithLimits(command, sessions.limits())).encode();
+    }
+
+    /** The size of the largest encoded {@link SessionCommand}. */
+    public int commandBytesMax() {
+        return group.config().limits().proposalBytesMax()
+                - (sessions != null && sessions.isAdded() ? SessionSetup.MARK.size() : 0);
+    }
+
+    /** See {@link OpenCalls#firstNumber}. */
+    public long firstCallNumber() {
+        return OpenCalls.firstNumber(proposer.commands().nextSequence());
+    }
+
+    /** Logs the limits for a table that release 11432c9b has written. */
+    @Override
+    public void tick(long nowTick) {
+        if (sessions != null && sessions.isUsed() && !sessions.hasLoggedLimits()
+                && group.status().leader() != 0 && nowTick >= limitsDueTick) {
+            limitsDueTick = nowTick + 10L * group.config().electionTimeoutTicks();
+            CompletableFuture<?> unusedEnd = proposeLimits();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.sessions;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raftnode.SessionLimits;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@code SessionStateMachine} shares with its host: its options, the form of its commands in the log, and facts about its table.
+ *
+ * <p>A group that has added its sessions later keeps its other commands bare. The commands of sessions, and snapshots with a table, then
+ * begin with {@link #MARK}. So each entry tells by itself how to apply it.
+ *
+ * <p>Thread-safe: the thread that calls the state machine writes the volatile fields, and any thread reads them.
+ */
+public final class SessionSetup {
+    public static final Bytes MARK = new FieldWriter().int64(SessionCommand.MAGIC).toBytes();
+
+    private final SessionLimits limits;
+    private final int addedVersion;
+    private volatile boolean isHosted;
+    private volatile boolean isUsed;
+    private volatile boolean hasLoggedLimits;
+    private volatile long configuredToIndex;
+
+    /** @param addedVersion the version of the program that has added the sessions; 0 if the group has begun with them */
+    public SessionSetup(SessionLimits limits, int addedVersion) {
+        this.limits = limits;
+        this.addedVersion = addedVersion;
+    }
+
+    public SessionLimits limits() {
+        return limits;
+    }
+
+    int addedVersion() {
+        return addedVersion;
+    }
+
+    public boolean isAdded() {
+        return addedVersion > 0;
+    }
+
+    /** Records that a host has found this object, which it cannot behind another state machine. */
+    public SessionSetup hosted() {
+        isHosted = true;
+        return this;
+    }
+
+    public boolean isHosted() {
+        return isHosted;
+    }
+
+    /** Publishes the facts about {@code table}. */
+    public void publish(SessionTable table) {
+        isUsed = table.isUsed();
+        hasLoggedLimits = table.hasLoggedLimits();
+    }
+
+    boolean isUsed() {
+        return isUsed;
+    }
+
+    boolean hasLoggedLimits() {
+        return hasLoggedLimits;
+    }
+
+    /** Records that a replay of the entries up to {@code index} would depend on the configured limits. */
+    public void configuredTo(long index) {
+        configuredToIndex = index;
+    }
+
+    public long configuredToIndex() {
+        return configuredToIndex;
+    }
+
+    static boolean isMarked(Bytes logged) {
+        return logged.size() >= Long.BYTES && logged.longAt(0) == SessionCommand.MAGIC;
+    }
+
+    /** The whole of {@code snapshot}; empty if it begins with {@link #MARK}, which is then read. */
+    public static Optional<InputStream> unlessMarked(InputStream snapshot) throws IOException {
+        byte[] first = snapshot.readNBytes(MARK.size());
+        var whole = new PushbackInputStream(snapshot, MARK.size());
+        whole.unread(first);
+        return isMarked(Bytes.wrap(first)) ? Optional.empty() : Optional.of(whole);
+    }
+
+    /** The bytes in the log for an encoded {@link SessionCommand}. */
+    Bytes toLog(Bytes command) {
+        if (!isAdded()) {
+            return command;
+        }
+        return SessionCommand.decode(command)
+                .orElse(null) instanceof SessionCommand.Plain(Bytes body) && !isMarked(body)
+                        ? body
+                        : MARK.concat(command);
+    }
+
+    /** The inverse of {@link #toLog}; empty for a malformed command. */
+    public Optional<SessionCommand> fromLog(Bytes logged) {
+        if (!isAdded()) {
+            return SessionCommand.decode(logged);
+        }
+        return isMarked(logged)
+                ? SessionCommand.decode(logged.slice(Long.BYTES, logged.size()))
+                : Optional.of(new SessionCommand.Plain(logged));
+    }
+
+    /** The entry that takes the place of one that the operator skips. It is empty, unless that one is the call of a session. */
+    public static Entry standIn(@Nullable SessionSetup sessions, Entry skipped) {
+        Bytes data = Bytes.EMPTY;
+        if (sessions != null
+                && Envelope.open(skipped.data()).flatMap(sealed -> sessions.fromLog(sealed.body()))
+                        .orElse(null) instanceof SessionCommand.Call call) {
+            data = Envelope.seal(0, 0, sessions
+                    .toLog(new SessionCommand.Skipped(call.session(), call.number()).encode()));
+        }
+        return new Entry(skipped.term(), skipped.index(), EntryType.NORMAL, data);
+    }
+}
