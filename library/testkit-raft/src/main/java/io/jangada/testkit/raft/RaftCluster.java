@@ -1,47 +1,26 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit.raft;
 
-import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupLimits;
-import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.wal.WalConfig;
-import io.jangada.wal.disk.MemoryDisk;
-import io.jangada.wal.disk.Tear;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,56 +29,23 @@ import java.util.stream.Stream;
  * KiB. Time is virtual and only advances during the calls below, so a test never really waits. The
  * same seed and the same calls give the same run. For one thread.
  *
+ * <p>The cluster compares its members while time passes, if the state machine {@linkplain StateMachine#isComparable allows that}. If two
+ * states differ after the same entry, the waiting call or {@link #close} throws an {@link AssertionError}.
+ *
  * @param <R> the result of a command
  * @param <S> the state that tests examine
  */
 public final class RaftCluster<R, S> implements AutoCloseable {
-    private static final long CLUSTER = 1;
-    private static final long GROUP = 1;
-    private static final int MEMBERS_MAX = 7;
-    /**
-     * The greatest size of a command. It is small, so that log segments are small and quickly
-     * created.
-     */
-    private static final int COMMAND_BYTES_MAX = 256 << 10;
-    private static final GroupLimits LIMITS = GroupLimits.DEFAULT
-            .withProposalBytesMax(COMMAND_BYTES_MAX);
-    private static final WalConfig LOG = new WalConfig(1 << 20, 2 * COMMAND_BYTES_MAX,
-            2 * COMMAND_BYTES_MAX);
-    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
-    private static final long DELAY_NANOS_MAX = Duration.ofMillis(1).toNanos();
+    private static final long FIRST_GROUP = 1;
+    private static final Duration WAIT_MAX = VirtualHosts.WAIT_MAX;
 
-    private final SplittableRandom random;
-    private final VirtualEventLoops loops;
-    /** By member, how long each force of its log takes. */
-    private final Map<Long, Duration> forceSpans = new HashMap<>();
-    private final LoopbackHub hub = new LoopbackHub();
-    private final Map<Long, MemoryDisk> disks = new TreeMap<>();
-    private final Map<Long, Running<R, S>> running = new TreeMap<>();
-    /** The program version of each member from its next start on; 1 if there is no value. */
-    private final Map<Long, Integer> versions = new TreeMap<>();
-    /** The initial members. */
-    private final List<Member> members;
-    private final Supplier<S> states;
-    private final Function<S, StateMachine<R>> machines;
-    private final UnaryOperator<GroupConfig.Builder> options;
+    private final VirtualHosts hosts;
+    private final VirtualGroup<R, S> group;
 
-    private record Running<R, S>(RaftHost host, RaftNode<R> node, S state, MemberLoops loops) {}
-
-    private RaftCluster(int count, long seed, Supplier<S> states,
-            Function<S, StateMachine<R>> machines, UnaryOperator<GroupConfig.Builder> options) {
-        if (count < 1 || count > MEMBERS_MAX) {
-            throw new IllegalArgumentException(
-                    "members: " + count + ", not from 1 to " + MEMBERS_MAX);
-        }
-        this.random = new SplittableRandom(seed);
-        SplittableRandom delays = random.split();
-        this.loops = new VirtualEventLoops(() -> delays.nextLong(DELAY_NANOS_MAX));
-        this.members = LongStream.rangeClosed(1, count)
-                .mapToObj(id -> new Member(id, List.of())).toList();
-        this.states = states;
-        this.machines = machines;
-        this.options = options;
+    private RaftCluster(VirtualHosts hosts, VirtualGroup<R, S> group) {
+        this.hosts = hosts;
+        this.group = group;
+        hosts.add(group);
     }
 
     /**
@@ -127,81 +73,41 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      */
     public static <R, S> RaftCluster<R, S> start(int count, long seed, Supplier<S> states,
             Function<S, StateMachine<R>> machines, UnaryOperator<GroupConfig.Builder> options) {
-        RaftCluster<R, S> cluster = new RaftCluster<>(count, seed, states, machines, options);
-        for (Member member : cluster.members) {
-            cluster.disks.put(member.id(), new MemoryDisk());
-            cluster.launch(member.id());
-        }
+        return startEach(count, seed, ignored -> states.get(), machines, options);
+    }
+
+    /** Like {@link #start(int, long, Supplier, Function)}, but {@code states} gets the ID of the member that starts, as for its own storage. */
+    public static <R, S> RaftCluster<R, S> startEach(int count, long seed, LongFunction<S> states,
+            Function<S, StateMachine<R>> machines) {
+        return startEach(count, seed, states, machines, UnaryOperator.identity());
+    }
+
+    /** Like {@link #startEach(int, long, LongFunction, Function)}, with {@code options} in addition to the defaults. */
+    public static <R, S> RaftCluster<R, S> startEach(int count, long seed, LongFunction<S> states,
+            Function<S, StateMachine<R>> machines, UnaryOperator<GroupConfig.Builder> options) {
+        VirtualHosts hosts = new VirtualHosts(count, seed);
+        RaftCluster<R, S> cluster = new RaftCluster<>(hosts,
+                new VirtualGroup<>(FIRST_GROUP, states, machines, options));
+        hosts.founders.forEach(member -> hosts.join(member.id()));
         return cluster;
     }
 
-    private void launch(long member) {
-        S state = states.get();
-        disk(member).beforeForces(() -> stall(member));
-        try {
-            MemberLoops own = new MemberLoops(loops);
-            RaftHost host = RaftHost.builder(CLUSTER, member, Path.of("/member")).disk(disk(member))
-                    .wal(LOG).network(hub.join(member, loops.loop("wires-" + member, this::failed)))
-                    .loops(own).random(random.split())
-                    .version(versions.getOrDefault(member, 1)).open();
-            running.put(member, new Running<>(host, start(host, state), state, own));
-        } catch (IOException refused) {
-            throw new UncheckedIOException("member " + member + " does not start", refused);
-        }
-    }
-
-    /*
-     * If the group does not start, its host must be closed, so that the member can be started
-     * again.
+    /**
+     * Starts another group on the same hosts, with the same initial members. The result has the nodes, the states and the leader of that
+     * group. All groups share the time, the faults and {@link #close}.
+     *
+     * @param number the first group has the number 1
+     * @throws IllegalArgumentException if the cluster has this number
      */
-    private RaftNode<R> start(RaftHost host, S state) throws IOException {
-        boolean started = false;
-        try {
-            RaftNode<R> node = host.start(
-                    options.apply(group(host.memberId()).limits(LIMITS)).build(),
-                    machines.apply(state));
-            started = true;
-            return node;
-        } finally {
-            if (!started) {
-                await(host.closeAsync());
-            }
-        }
+    public <Q, T> RaftCluster<Q, T> addGroup(long number, LongFunction<T> states,
+            Function<T, StateMachine<Q>> machines) {
+        return addGroup(number, states, machines, UnaryOperator.identity());
     }
 
-    private GroupConfig.Builder group(long member) {
-        if (members.stream().anyMatch(first -> first.id() == member)) {
-            return GroupConfig.builder(GROUP, GroupStart.NEW, members);
-        }
-        List<Member> known = new ArrayList<>(members);
-        known.add(new Member(member, List.of()));
-        return GroupConfig.builder(GROUP, GroupStart.JOIN, known);
-    }
-
-    private void failed(Throwable thrown) {
-        throw new IllegalStateException("failed in the cluster", thrown);
-    }
-
-    private MemoryDisk disk(long member) {
-        MemoryDisk disk = disks.get(member);
-        if (disk == null) {
-            throw new IllegalArgumentException("no member: " + member);
-        }
-        return disk;
-    }
-
-    private void requireMember(long member) {
-        if (!disks.containsKey(member)) {
-            throw new IllegalArgumentException("no member: " + member);
-        }
-    }
-
-    private Running<R, S> running(long member) {
-        Running<R, S> one = running.get(member);
-        if (one == null) {
-            throw new IllegalArgumentException("does not run: member " + member);
-        }
-        return one;
+    /** Like {@link #addGroup(long, LongFunction, Function)}, with {@code options} in addition to the defaults. */
+    public <Q, T> RaftCluster<Q, T> addGroup(long number, LongFunction<T> states,
+            Function<T, StateMachine<Q>> machines, UnaryOperator<GroupConfig.Builder> options) {
+        return new RaftCluster<>(hosts, new VirtualGroup<>(number, states, machines, options));
     }
 
     /**
@@ -211,7 +117,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it does not run
      */
     public RaftNode<R> node(long member) {
-        return running(member).node();
+        return group.running(member).node();
     }
 
     /**
@@ -220,7 +126,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it does not run
      */
     public S state(long member) {
-        return running(member).state();
+        return group.running(member).state();
     }
 
     /**
@@ -229,9 +135,10 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws AssertionError if there is none within a minute of virtual time
      */
     public long leader() {
-        if (!loops.runUntil(() -> followed().isPresent(), WAIT_MAX)) {
+        if (!hosts.runUntil(() -> followed().isPresent(), WAIT_MAX)) {
             throw new AssertionError("nobody leads a majority after " + WAIT_MAX
-                    + " of virtual time; these members run: " + running.keySet());
+                    + " of virtual time; these members run: "
+                    + statuses().map(RaftStatus::memberId).toList());
         }
         return followed().orElseThrow();
     }
@@ -242,7 +149,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     }
 
     private Stream<RaftStatus> statuses() {
-        return running.values().stream().map(one -> one.node().status());
+        return group.nodes().stream().map(RaftNode::status);
     }
 
     private boolean isFollowed(RaftStatus leader) {
@@ -260,7 +167,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     }
 
     private boolean areConnected(long one, long other) {
-        return one == other || (!hub.isCut(one, other) && !hub.isCut(other, one));
+        return one == other || (!hosts.hub.isCut(one, other) && !hosts.hub.isCut(other, one));
     }
 
     /**
@@ -280,11 +187,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it is 0 or was used before
      */
     public void join(long member) {
-        if (member == 0 || disks.containsKey(member)) {
-            throw new IllegalArgumentException("member id " + member + " is 0 or was in use");
-        }
-        disks.put(member, new MemoryDisk());
-        launch(member);
+        hosts.join(member);
     }
 
     /**
@@ -293,8 +196,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it does not run
      */
     public void stop(long member) {
-        await(running(member).host().closeAsync());
-        running.remove(member);
+        hosts.stop(member);
     }
 
     /**
@@ -304,14 +206,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it does not run
      */
     public void crash(long member) {
-        Running<R, S> gone = running(member);
-        running.remove(member);
-        disk(member).crash();
-        gone.loops().end();
-        gone.host().network().close();
-        CompletableFuture<?> unused = gone.node().stop();
-        runFor(Duration.ofMillis(2));
-        disk(member).restart(Tear.random(random.split()));
+        hosts.crash(member);
     }
 
     /**
@@ -320,7 +215,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it runs, or there is no such member
      */
     public void restart(long member) {
-        restart(member, versions.getOrDefault(member, 1));
+        restart(member, hosts.version(member));
     }
 
     /**
@@ -333,15 +228,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      *     is below 1
      */
     public void restart(long member, int version) {
-        if (running.containsKey(member)) {
-            throw new IllegalArgumentException("runs already: member " + member);
-        }
-        requireMember(member);
-        if (version < 1) {
-            throw new IllegalArgumentException("version is " + version + ", below 1");
-        }
-        versions.put(member, version);
-        launch(member);
+        hosts.launch(member, version);
     }
 
     /**
@@ -351,7 +238,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if it does not run
      */
     public int lowestVersion(long member) {
-        return running(member).host().lowestVersion(GROUP);
+        return hosts.host(member).lowestVersion(group.number());
     }
 
     /**
@@ -360,8 +247,8 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such member
      */
     public void isolate(long member) {
-        requireMember(member);
-        hub.isolate(member);
+        hosts.requireMember(member);
+        hosts.hub.isolate(member);
     }
 
     /**
@@ -370,14 +257,14 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such member
      */
     public void cut(long from, long to) {
-        requireMember(from);
-        requireMember(to);
-        hub.cut(from, to);
+        hosts.requireMember(from);
+        hosts.requireMember(to);
+        hosts.hub.cut(from, to);
     }
 
     /** Restores all links. */
     public void heal() {
-        hub.heal();
+        hosts.hub.heal();
     }
 
     /**
@@ -387,7 +274,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such member
      */
     public void fillDisk(long member) {
-        disk(member).capacityBytes(0);
+        hosts.disk(member).capacityBytes(0);
     }
 
     /**
@@ -396,7 +283,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such member
      */
     public void freeDisk(long member) {
-        disk(member).capacityBytes(Long.MAX_VALUE);
+        hosts.disk(member).capacityBytes(Long.MAX_VALUE);
     }
 
     /**
@@ -406,16 +293,16 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such member, or {@code span} is negative
      */
     public void slowDisk(long member, Duration span) {
-        requireMember(member);
+        hosts.requireMember(member);
         if (span.isNegative()) {
             throw new IllegalArgumentException("a force cannot take " + span);
         }
-        forceSpans.put(member, span);
+        hosts.forceSpans.put(member, span);
     }
 
     /** Advances the virtual time by {@code span}. */
     public void runFor(Duration span) {
-        loops.runFor(span);
+        hosts.runUntil(() -> false, span);
     }
 
     /**
@@ -424,7 +311,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * @throws AssertionError if that takes more than a minute of virtual time
      */
     public void await(BooleanSupplier reached) {
-        if (!loops.runUntil(reached, WAIT_MAX)) {
+        if (!hosts.runUntil(reached, WAIT_MAX)) {
             throw new AssertionError("not reached within " + WAIT_MAX + " of virtual time");
         }
     }
@@ -442,105 +329,14 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     /** Stops all members. Idempotent. */
     @Override
     public void close() {
-        for (Running<R, S> one : running.values()) {
-            await(one.host().closeAsync());
-        }
-        running.clear();
+        hosts.close();
     }
 
-    /** Delays the current force of a log. The WAL loop waits, and the tasks of all other loops run inside the force. */
-    private void stall(long member) {
-        Duration span = forceSpans.getOrDefault(member, Duration.ZERO);
-        if (!span.isZero() && loops.current().startsWith("wal-")) {
-            loops.runFor(span);
-        }
+    VirtualHosts hosts() {
+        return hosts;
     }
 
-    /**
-     * The event loops of one run of a member. After a simulated crash, the background work of that run
-     * does not continue. For one thread.
-     */
-    private static final class MemberLoops implements EventLoops {
-        private final EventLoops loops;
-        private boolean ended;
-
-        MemberLoops(EventLoops loops) {
-            this.loops = loops;
-        }
-
-        void end() {
-            ended = true;
-        }
-
-        @Override
-        public EventLoop loop(String name, Consumer<Throwable> failed) {
-            return new WaitingLoop(loops.loop(name, failed));
-        }
-
-        @Override
-        public Executor background() {
-            return task -> loops.background().execute(() -> {
-                if (!ended) {
-                    task.run();
-                }
-            });
-        }
-
-        @Override
-        public Clock clock() {
-            return loops.clock();
-        }
-    }
-
-    /** A loop that runs no other task while one of its tasks waits. */
-    private static final class WaitingLoop implements EventLoop {
-        private final EventLoop loop;
-        private final ArrayDeque<Runnable> kept = new ArrayDeque<>();
-        private boolean runs;
-
-        WaitingLoop(EventLoop loop) {
-            this.loop = loop;
-        }
-
-        @Override
-        public boolean inLoop() {
-            return loop.inLoop();
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(() -> run(task));
-        }
-
-        @Override
-        public void schedule(Runnable task, long delayNanos) {
-            loop.schedule(() -> run(task), delayNanos);
-        }
-
-        @Override
-        public void executeAndWait(Runnable task) {
-            loop.executeAndWait(task);
-        }
-
-        @Override
-        public void close() {
-            loop.close();
-        }
-
-        private void run(Runnable task) {
-            if (runs) {
-                kept.add(task);
-                return;
-            }
-            runs = true;
-            try {
-                task.run();
-            } finally {
-                runs = false;
-                while (!kept.isEmpty()) {
-                    execute(kept.remove());
-                }
-            }
-        }
+    VirtualGroup<R, S> group() {
+        return group;
     }
 }

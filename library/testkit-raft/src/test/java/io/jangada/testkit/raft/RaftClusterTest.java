@@ -11,6 +11,10 @@ import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.ResultCodec;
+import io.jangada.raftnode.SessionLimits;
+import io.jangada.raftnode.SessionResult;
+import io.jangada.raftnode.SessionStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RaftClusterTest {
 
     /** The embedding guide's counter. */
-    private static final class Counter implements MemoryState<Long> {
+    private static final class Counter implements MemoryState<Long>, ResultCodec<Long> {
         private long count;
 
         @Override
@@ -40,6 +44,16 @@ class RaftClusterTest {
         @Override
         public void load(Bytes saved) {
             count = Long.parseLong(saved.toUtf8());
+        }
+
+        @Override
+        public Bytes encode(Long result) {
+            return Bytes.utf8(result.toString());
+        }
+
+        @Override
+        public Long decode(Bytes encoded) {
+            return Long.valueOf(encoded.toUtf8());
         }
     }
 
@@ -274,6 +288,73 @@ class RaftClusterTest {
             assertThatThrownBy(() -> counters.isolate(9)).hasMessage("no member: 9");
             assertThatThrownBy(() -> counters.cut(1, 9)).hasMessage("no member: 9");
             assertThatThrownBy(() -> counters.cut(9, 1)).hasMessage("no member: 9");
+        }
+    }
+
+    @Test
+    void membersThatDifferFailTheTestEvenIfTheyEndEqual() {
+        try (var counters = counters(3, 1)) {
+            add(counters, 1);
+            counters.runFor(Duration.ofSeconds(1));
+            counters.state(2).count++;
+
+            assertThatThrownBy(() -> {
+                add(counters, 1);
+                counters.await(() -> counters.state(2).count == 3);
+                counters.state(2).count--;
+                counters.close();
+            }).isInstanceOf(AssertionError.class).hasMessageContaining("HashSet");
+        }
+    }
+
+    @Test
+    void closeComparesTheLastCommand() {
+        var counters = counters(3, 1);
+        long follower = counters.leader() % 3 + 1;
+        counters.runFor(Duration.ofSeconds(1));
+        counters.isolate(follower);
+        add(counters, 1);
+        counters.state(follower).count++;
+        counters.heal();
+
+        assertThatThrownBy(counters::close).hasMessageContaining("member " + follower);
+    }
+
+    @Test
+    void groupsShareTheirHostsAndTheSupplierLearnsTheMember() {
+        List<Long> started = new ArrayList<>();
+        try (var first = counters(3, 1)) {
+            RaftCluster<Long, Counter> second = first.addGroup(2, member -> {
+                started.add(member);
+                return new Counter();
+            }, MemoryStateMachine::new);
+            first.crash(2);
+            add(first, 1);
+            add(second, 40);
+            second.restart(2);
+
+            first.await(() -> first.state(2).count == 1 && second.state(2).count == 40);
+            assertThat(started).containsExactly(1L, 2L, 3L, 2L);
+        }
+    }
+
+    @Test
+    void clientGetsEachCallAppliedOnceThroughCrashes() {
+        try (var counters = RaftCluster.startEach(3, 1, member -> new Counter(),
+                state -> new SessionStateMachine<>(new MemoryStateMachine<>(state), state,
+                        SessionLimits.DEFAULT))) {
+            ClusterClient<Long> client = ClusterClient.of(counters);
+            for (long count = 1; count <= 20; count++) {
+                long leader = counters.leader();
+                var call = client.call(Bytes.utf8("1"));
+                counters.runFor(Duration.ofMillis(count / 2));
+                counters.crash(leader);
+                counters.restart(leader);
+
+                assertThat(counters.await(call)).isEqualTo(new SessionResult.Applied<>(count));
+            }
+            assertThat(counters.await(client.call(Bytes.utf8("1"), 2)))
+                    .isInstanceOf(SessionResult.Refused.class);
         }
     }
 }

@@ -1,0 +1,96 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.testkit.raft;
+
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupLimits;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** The members of one group on {@link VirtualHosts}. For one thread. */
+final class VirtualGroup<R, S> {
+    private static final GroupLimits LIMITS = GroupLimits.DEFAULT
+            .withProposalBytesMax(VirtualHosts.COMMAND_BYTES_MAX);
+
+    private final long number;
+    private final LongFunction<S> states;
+    private final Function<S, StateMachine<R>> machines;
+    private final UnaryOperator<GroupConfig.Builder> options;
+    private final Map<Long, Running<R, S>> running = new TreeMap<>();
+    private final StateHistory history;
+
+    record Running<R, S>(RaftNode<R> node, S state, StateMachine<R> machine) {}
+
+    VirtualGroup(long number, LongFunction<S> states, Function<S, StateMachine<R>> machines,
+            UnaryOperator<GroupConfig.Builder> options) {
+        this.number = number;
+        this.states = states;
+        this.machines = machines;
+        this.options = options;
+        history = new StateHistory(number);
+    }
+
+    long number() {
+        return number;
+    }
+
+    void start(RaftHost host, List<Member> founders) {
+        Member self = new Member(host.memberId(), List.of());
+        GroupConfig.Builder config = founders.contains(self)
+                ? GroupConfig.builder(number, GroupStart.NEW, founders)
+                : GroupConfig.builder(number, GroupStart.JOIN,
+                        Stream.concat(founders.stream(), Stream.of(self)).toList());
+        S state = states.apply(self.id());
+        StateMachine<R> machine = machines.apply(state);
+        try {
+            running.put(self.id(),
+                    new Running<>(host.start(options.apply(config.limits(LIMITS)).build(), machine),
+                            state, machine));
+        } catch (IOException refused) {
+            throw new UncheckedIOException("member " + self.id() + " does not start", refused);
+        }
+    }
+
+    /** Records that the process of {@code member} has ended. */
+    void end(long member) {
+        Running<R, S> gone = running.remove(member);
+        if (gone != null) {
+            CompletableFuture<?> unusedEnd = gone.node().stop();
+        }
+        history.forget(member);
+    }
+
+    Running<R, S> running(long member) {
+        Running<R, S> one = running.get(member);
+        if (one == null) {
+            throw new IllegalArgumentException("does not run: member " + member);
+        }
+        return one;
+    }
+
+    List<RaftNode<R>> nodes() {
+        return running.values().stream().map(Running::node).toList();
+    }
+
+    /** Whether all members have applied the same entries. */
+    boolean isLevel() {
+        return nodes().stream().map(node -> node.status().applied()).distinct().count() <= 1;
+    }
+
+    /** See {@link StateHistory#check}. */
+    void compare(boolean isLast) {
+        running.values().forEach(member -> history.check(member.node(), member.machine(), isLast));
+    }
+}
