@@ -27,6 +27,10 @@
       <artifactId>jangada-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -29,6 +29,7 @@ import io.jangada.cli.command.TraceCommand;
 import io.jangada.cli.command.TxnCommand;
 import io.jangada.cli.command.UserCommand;
 import io.jangada.cli.command.WatchCommand;
+import io.jangada.cli.internal.groups.GroupsCommand;
 import io.jangada.cli.internal.rollout.RolloutCommand;
 import java.util.Arrays;
 import java.util.List;
@@ -58,7 +59,7 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
     private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
-            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class);
+            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);
     private static final List<Class<?>> OF_THE_BUILD = List.of(TrainCommand.class,

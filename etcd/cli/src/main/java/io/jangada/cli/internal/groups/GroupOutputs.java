@@ -1,0 +1,136 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.groups;
+
+import io.jangada.client.GroupSurvey;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.FollowerDetails;
+import io.jangada.raftnode.GroupDetails;
+import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.StateComparison;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The columns of each command. Member IDs are hexadecimal, as in the logs. */
+final class GroupOutputs {
+    private GroupOutputs() {}
+
+    static Output list(GroupSurvey survey) {
+        Output output = new Output("group", "leader", "term", "commit", "voters", "learners",
+                "lag_max", "contact_max_ms", "problems");
+        for (long group : survey.groups()) {
+            GroupDetails latest = survey.latest(group).orElseThrow();
+            RaftStatus status = latest.status();
+            output.row(group, status.leader() == 0 ? null : hex(status.leader()), status.term(),
+                    status.commit(), hex(status.confState().voters()),
+                    hex(status.confState().learners()),
+                    latest.followers().stream().map(FollowerDetails::lagEntries).max(Long::compare)
+                            .orElse(null),
+                    latest.followers().stream().map(one -> one.sinceContact().toMillis())
+                            .max(Long::compare).orElse(null),
+                    survey.members(group).stream().flatMap(one -> one.problems().stream())
+                            .distinct().toList());
+        }
+        return withSilence(output, survey);
+    }
+
+    static Output show(long group, GroupSurvey survey) {
+        Output output = new Output("member", "role", "version", "generation", "term", "commit",
+                "applied", "lag", "contact_ms", "problems");
+        GroupDetails latest = survey.latest(group).orElseThrow();
+        ConfState members = latest.status().confState();
+        Map<Long, GroupDetails> views = survey.members(group).stream()
+                .collect(Collectors.toMap(one -> one.status().memberId(), one -> one));
+        Set<Long> ids = new TreeSet<>(views.keySet());
+        List.of(members.voters(), members.votersOutgoing(), members.learners())
+                .forEach(ids::addAll);
+        for (long id : ids) {
+            Optional<FollowerDetails> follower = latest.followers().stream()
+                    .filter(one -> one.memberId() == id).findFirst();
+            Long lag = follower.map(FollowerDetails::lagEntries).orElse(null);
+            Long contactMillis = follower.map(one -> one.sinceContact().toMillis()).orElse(null);
+            GroupDetails view = views.get(id);
+            if (view == null) {
+                output.row(hex(id), survey.hosts().containsKey(id) ? "not started" : "no answer",
+                        null, null, null, null, null, lag, contactMillis, List.of());
+            } else {
+                RaftStatus status = view.status();
+                output.row(hex(id), role(status), view.version(), view.generation(), status.term(),
+                        status.commit(), status.applied(), lag, contactMillis, view.problems());
+                view.problems().forEach(
+                        problem -> output.note("member " + hex(id) + ": " + problem.explanation()));
+            }
+        }
+        return withSilence(output, survey);
+    }
+
+    private static String role(RaftStatus status) {
+        if (status.stopped()) {
+            return "stopped";
+        }
+        return status.confState().learners().contains(status.memberId())
+                ? "learner"
+                : status.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static Output members(long group, ConfState members) {
+        return new Output("group", "voters", "learners").row(group, hex(members.voters()),
+                hex(members.learners()));
+    }
+
+    static Output leader(long group, long leader) {
+        return new Output("group", "leader").row(group, hex(leader));
+    }
+
+    static Output snapshots(long group, Map<Long, AppliedState> taken, GroupSurvey survey) {
+        Output output = new Output("group", "member", "term", "index");
+        taken.forEach((member, at) -> output.row(group, hex(member), at.last().term(), at.index()));
+        return withSilence(output, survey);
+    }
+
+    static Output export(long group, long member, String name, GroupExport export) {
+        return new Output("group", "member", "file", "term", "index", "uncommitted").row(group,
+                hex(member), name, export.last().term(), export.last().index(),
+                export.uncommittedCount());
+    }
+
+    static Output comparison(long group, StateComparison found) {
+        Output output = new Output("group", "member", "index", "checksum", "result");
+        found.checksums()
+                .forEach((member, checksum) -> output.row(group, hex(member), found.index(),
+                        "%08x".formatted(checksum),
+                        found.differing().contains(member) ? "differs" : "equal"));
+        found.missing()
+                .forEach(member -> output.row(group, hex(member), found.index(), null, "missing"));
+        if (!found.differing().isEmpty()) {
+            output.fail("the states of these members differ: "
+                    + String.join(",", hex(found.differing())));
+        }
+        if (!found.missing().isEmpty()) {
+            output.fail("these members are down or too slow, or run another version: "
+                    + String.join(",", hex(found.missing())));
+        }
+        return output;
+    }
+
+    private static Output withSilence(Output output, GroupSurvey survey) {
+        survey.unanswered()
+                .forEach((address, why) -> output.warn("no answer from " + address + ": " + why));
+        return output;
+    }
+
+    private static String hex(long id) {
+        return Long.toHexString(id);
+    }
+
+    private static List<String> hex(Collection<Long> ids) {
+        return ids.stream().map(Long::toHexString).toList();
+    }
+}

@@ -1,0 +1,138 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.groups;
+
+import io.jangada.cli.print.CommandFailure;
+import io.jangada.client.AdminClient;
+import io.jangada.client.GroupSurvey;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.GroupDetails;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for an {@link AdminClient}: docs/administration.md. */
+@Command(name = "groups", description = "Administer the groups of a program that embeds Jangada's library.", mixinStandardHelpOptions = true)
+public final class GroupsCommand {
+    private static final String GROUP = "The number of the group.";
+    private static final String MEMBER = "The ID of the member, in hexadecimal.";
+    private static final String ADDRESS = "Where the new member listens for its peers, as HOST:PORT.";
+
+    @Command(name = "list", description = "List the groups with their leaders and problems.", mixinStandardHelpOptions = true)
+    int list(@Mixin GroupsOptions options) throws IOException, InterruptedException {
+        return options.run(admin -> GroupOutputs.list(admin.list()));
+    }
+
+    @Command(name = "show", description = "Show each member of a group: its lag, its last contact, and why it is stuck.", mixinStandardHelpOptions = true)
+    int show(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group)
+            throws IOException, InterruptedException {
+        return options.run(admin -> GroupOutputs.show(group, admin.show(group)));
+    }
+
+    @Command(name = "add", description = "Add a member whose host has started the group with GroupStart.JOIN.", mixinStandardHelpOptions = true)
+    int add(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "MEMBER", description = MEMBER) String member,
+            @Parameters(paramLabel = "ADDRESS", description = ADDRESS) String address,
+            @Option(names = "--learner", description = "Give the member no vote.") boolean isLearner)
+            throws IOException, InterruptedException {
+        Member added = member("MEMBER", member, address);
+        return options.run(admin -> GroupOutputs.members(group,
+                isLearner ? admin.addLearner(group, added) : admin.addVoter(group, added)));
+    }
+
+    @Command(name = "remove", description = "Remove a member.", mixinStandardHelpOptions = true)
+    int remove(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "MEMBER", description = MEMBER) String member)
+            throws IOException, InterruptedException {
+        long id = GroupsOptions.id("MEMBER", member);
+        return options.run(admin -> GroupOutputs.members(group, admin.remove(group, id)));
+    }
+
+    @Command(name = "move", description = "Move a voter to a host that has started the group with GroupStart.JOIN.", mixinStandardHelpOptions = true)
+    int move(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "FROM", description = MEMBER) String from,
+            @Parameters(paramLabel = "TO", description = MEMBER) String to,
+            @Parameters(paramLabel = "ADDRESS", description = ADDRESS) String address)
+            throws IOException, InterruptedException {
+        long leaving = GroupsOptions.id("FROM", from);
+        Member added = member("TO", to, address);
+        return options.run(admin -> GroupOutputs.members(group, admin.move(group, leaving, added)));
+    }
+
+    @Command(name = "transfer", description = "Make a voter the leader.", mixinStandardHelpOptions = true)
+    int transfer(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "MEMBER", description = MEMBER) String member)
+            throws IOException, InterruptedException {
+        long id = GroupsOptions.id("MEMBER", member);
+        return options.run(admin -> {
+            admin.transferLeadership(group, id);
+            return GroupOutputs.leader(group, id);
+        });
+    }
+
+    @Command(name = "snapshot", description = "Take a snapshot, and remove old entries of the log.", mixinStandardHelpOptions = true)
+    int snapshot(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Option(names = "--member", paramLabel = "ID", description = "Only on this member (default: on all that run the group).") @Nullable String member)
+            throws IOException, InterruptedException {
+        return options.run(admin -> {
+            GroupSurvey survey = admin.show(group);
+            List<Long> running = survey.members(group).stream().map(GroupDetails::status)
+                    .filter(one -> !one.stopped() && one.applied() > 0).map(RaftStatus::memberId)
+                    .toList();
+            Map<Long, AppliedState> taken = new TreeMap<>();
+            for (long id : member != null || running.isEmpty()
+                    ? List.of(chosen(survey, group, member))
+                    : running) {
+                taken.put(id, admin.takeSnapshot(group, id));
+            }
+            return GroupOutputs.snapshots(group, taken, survey);
+        });
+    }
+
+    @Command(name = "export", description = "Write a backup of a group into a host's directory for exports.", mixinStandardHelpOptions = true)
+    int export(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "NAME", description = "The name of the file. It replaces a file of that name.") String name,
+            @Option(names = "--member", paramLabel = "ID", description = "On this member (default: the leader, or the latest log).") @Nullable String member)
+            throws IOException, InterruptedException {
+        return options.run(admin -> {
+            long id = chosen(admin.show(group), group, member);
+            return GroupOutputs.export(group, id, name, admin.export(group, id, name));
+        });
+    }
+
+    @Command(name = "compare", description = "Compare the members' states. Fails unless all are equal.", mixinStandardHelpOptions = true)
+    int compare(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group)
+            throws IOException, InterruptedException {
+        return options.run(admin -> GroupOutputs.comparison(group, admin.compare(group)));
+    }
+
+    private static Member member(String name, String id, String address) {
+        return new Member(GroupsOptions.id(name, id), List.of(GroupsOptions.address(address)));
+    }
+
+    private static long chosen(GroupSurvey survey, long group, @Nullable String member) {
+        long id = member == null
+                ? survey.latest(group).orElseThrow().status().memberId()
+                : GroupsOptions.id("--member", member);
+        if (survey.members(group).stream().noneMatch(one -> one.status().memberId() == id)) {
+            throw CommandFailure.error("member " + Long.toHexString(id)
+                    + " does not answer, or has not started group " + group);
+        }
+        return id;
+    }
+}
