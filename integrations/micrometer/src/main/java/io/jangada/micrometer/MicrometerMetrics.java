@@ -68,6 +68,8 @@ public final class MicrometerMetrics implements RaftMetrics {
         count("jangada.groups.awake", host, HostStatus::awake);
         count("jangada.groups.abstaining", host, HostStatus::abstaining);
         count("jangada.groups.failed", host, HostStatus::failed);
+        count("jangada.groups.hung", host, HostStatus::hung);
+        count("jangada.groups.differing", host, HostStatus::differing);
     }
 
     /** Gives {@code group} meters of its own, and gauges for the status of {@code node}. They replace those of the group's former node. */
@@ -84,6 +86,7 @@ public final class MicrometerMetrics implements RaftMetrics {
         gauge("jangada.index.applied", group, node, status -> (double) status.applied());
         gauge("jangada.pending.proposals", group, node, RaftStatus::pendingProposals);
         gauge("jangada.pending.reads", group, node, RaftStatus::pendingReads);
+        new DetailGauges(registry, tags(group), node).register();
     }
 
     private void count(String name, RaftHost host, ToDoubleFunction<HostStatus> value) {

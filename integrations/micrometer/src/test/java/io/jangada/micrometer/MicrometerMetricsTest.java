@@ -120,6 +120,31 @@ class MicrometerMetricsTest {
                 .containsExactly(1.0, 1.0, 990.0);
     }
 
+    @Test
+    void leaderReportsItsFollowersAndEachMemberItsProblems() {
+        try (var cluster = RaftCluster.start(3, 1, Echo::new, MemoryStateMachine::new)) {
+            long leader = cluster.leader();
+            String away = Long.toString(leader % 3 + 1);
+            new MicrometerMetrics(registry).watch(1, cluster.node(leader));
+            cluster.runFor(Duration.ofSeconds(1));
+            cluster.crash(leader % 3 + 1);
+            cluster.propose(Bytes.utf8("a"));
+            cluster.runFor(Duration.ofSeconds(10));
+
+            assertThat(registry.get("jangada.follower.lag").tag("follower", away).gauge().value())
+                    .isOne();
+            assertThat(
+                    registry.get("jangada.follower.contact").tag("follower", away).gauge().value())
+                    .isBetween(8.0, 11.0);
+
+            cluster.isolate(leader);
+            cluster.runFor(Duration.ofSeconds(5));
+            assertThat(registry.find("jangada.follower.lag").gauges()).isEmpty();
+            assertThat(registry.get("jangada.problem").tag("kind", "no-leader").gauge().value())
+                    .isOne();
+        }
+    }
+
     private double gauge(String name) {
         return registry.get(name).gauge().value();
     }
