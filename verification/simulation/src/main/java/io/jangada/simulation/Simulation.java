@@ -59,6 +59,9 @@ public final class Simulation {
         while (next.isPresent()) {
             next = run(next.get(), disasters);
         }
+        if (ProgramRun.takesPart(scenario)) {
+            new ProgramRun(scenario.seed(), trace).run(scenario.span());
+        }
         if (Operator.takesPart(scenario)) {
             new Operator(scenario.seed(), trace).run(scenario.span());
         }
