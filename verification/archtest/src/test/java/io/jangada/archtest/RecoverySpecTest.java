@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * TLC looks at every state that docs/spec/Recovery.tla leads to, within bounds. Only a change of the specification can change the results,
+ * TLC looks at every state that the specifications in docs/spec lead to, within bounds. Only a change of the specification can change the results,
  * so the long checks are a campaign: {@code verification/campaign tlc-guards}.
  */
 @Tag("thorough")
@@ -86,6 +86,21 @@ class RecoverySpecTest {
                 .contains("Temporal properties were violated");
     }
 
+    @Test
+    void recoveryInPlaceLosesOnlyWhatItReports() throws Exception {
+        assertThat(check("RecoveryInPlace", model("RecoveryInPlace.cfg"))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tail, TheReportIsTrue", "best, NoSurvivorKnewMore", "range, OneHistoryAGeneration",
+        "rank, OneHistoryAGeneration", "record, FencedMembersStayStopped"})
+    void recoveryInPlaceNeedsEachGuard(String guard, String broken) throws Exception {
+        String model = model("RecoveryInPlace.cfg").replaceFirst("INVARIANTS .*",
+                "INVARIANTS " + broken);
+        assertThat(check("RecoveryInPlace", without(model, guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
     private static String model(String file) throws IOException {
         return Files.readString(spec().resolve(file));
     }
@@ -104,16 +119,20 @@ class RecoverySpecTest {
         return model.replaceFirst("(Guards = .*)(, \"%1$s\"|\"%1$s\", )".formatted(guard), "$1");
     }
 
-    /** What TLC says of the specification in {@code model}. */
     private String check(String model) throws Exception {
-        Files.writeString(work.resolve("Recovery.cfg"), model);
-        Files.copy(spec().resolve("Recovery.tla"), work.resolve("Recovery.tla"),
+        return check("Recovery", model);
+    }
+
+    /** What TLC says of the specification {@code name} in {@code model}. */
+    private String check(String name, String model) throws Exception {
+        Files.writeString(work.resolve(name + ".cfg"), model);
+        Files.copy(spec().resolve(name + ".tla"), work.resolve(name + ".tla"),
                 StandardCopyOption.REPLACE_EXISTING);
         Path output = work.resolve("output");
         Process tlc = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseParallelGC", "-Xmx1g", "-Djava.io.tmpdir=" + work, "-cp", tools(),
-                "tlc2.TLC", "-workers", "1", "Recovery").directory(work.toFile())
+                "tlc2.TLC", "-workers", "1", name).directory(work.toFile())
                 .redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
             tlc.waitFor();
