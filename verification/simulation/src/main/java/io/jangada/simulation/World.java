@@ -372,6 +372,8 @@ final class World implements SimulatedMember.Ends, MemberView {
                 }
                 seat.wipe();
                 forgot(seat, false);
+                // The old disk may have recorded a lost run that these copies still know (ADR 5).
+                present().forEach(Seat::dropCopies);
             }
             later(Duration.ofMillis(machines.between(100, 1_000)), () -> start(seat));
         }

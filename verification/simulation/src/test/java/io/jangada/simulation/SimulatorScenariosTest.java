@@ -509,6 +509,26 @@ class SimulatorScenariosTest {
         assertThat(cluster.host(4).node(outdated)).isEmpty();
     }
 
+    /**
+     * A member that recovers cannot start, and gets a new disk. That destroys its record of the first loss. A peer that went back to an older
+     * copy would report that loss again, and two of three members would abstain (ADR 5).
+     */
+    @Test
+    void newDiskForARefusedStartDropsTheCopiesOfThePeers() {
+        run(3, world -> {
+            Seat first = start(world, 1);
+            Seat second = start(world, 2);
+            world.crashForLoss(first, Fault.READ_ERROR);
+            second.copy();
+            assertThat(second.hasCopy()).isTrue();
+            first.disk().breakSector(SEGMENT, 0);
+
+            world.start(first);
+
+            assertThat(second.hasCopy()).isFalse();
+        });
+    }
+
     /** In a scenario of this {@code kind} without faults, member 2 replaces the steady leader 1 after {@code messages}. */
     private static void changeLeader(Predicate<Scenario> kind, List<Message> messages) {
         Scenario scenario = LongStream.iterate(SEED, seed -> seed + 1)
