@@ -29,6 +29,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static final String FAULTS = "Faults: ";
     private static final String MANY_GROUPS = "Groups: many";
     private static final String OPERATED = "Groups: operated";
+    private static final String OF_A_PROGRAM = "Groups: of a program";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -99,6 +100,9 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     }
 
     private static long firstSeed(List<String> lines) {
+        if (lines.contains(OF_A_PROGRAM)) {
+            return ProgramRun.FIRST_SEED;
+        }
         if (lines.contains(OPERATED)) {
             return Operator.FIRST_SEED;
         }
