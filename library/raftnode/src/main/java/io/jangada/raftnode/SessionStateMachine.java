@@ -216,6 +216,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private SessionAnswer<R> answer(EntryId id, SessionCommand.Call call) {
         SessionTable.Entry session = table.use(call.session(), call.millis());
         if (session == null || session.isAnothers(call.number())) {
+            setup.expiredIn(table);
             return new SessionAnswer.Expired<>();
         }
         table.forget(session, call.firstOpen());

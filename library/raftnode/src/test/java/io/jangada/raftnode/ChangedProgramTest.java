@@ -48,12 +48,15 @@ class ChangedProgramTest {
         List<Long> sessions = Stream
                 .generate(() -> program.write(1, new SessionCommand.Open(1).encode()).index())
                 .limit(3).toList();
-        for (int i = 0; i < 3; i++) {
-            program.write(1,
-                    new SessionCommand.Call(sessions.get(i), 1, 1, 1, Bytes.utf8("call " + i))
-                            .encode());
+        try (LogLines log = new LogLines()) {
+            for (int i = 0; i < 3; i++) {
+                program.write(1,
+                        new SessionCommand.Call(sessions.get(i), 1, 1, 1, Bytes.utf8("call " + i))
+                                .encode());
+            }
+            program.assertAllHave("call 1", "call 2");
+            assertThat(log.beginningWith("calls of an earlier release have expired")).hasSize(3);
         }
-        program.assertAllHave("call 1", "call 2");
 
         program.withSessions(ONE).restart(1, 2);
         program.hosts.wipe(3);

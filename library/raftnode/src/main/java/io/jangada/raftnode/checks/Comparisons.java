@@ -114,8 +114,8 @@ public final class Comparisons implements GroupPart {
                         ask(result, deadlineNanos, attempts - 1);
                     } else {
                         report(found);
-                        open.remove(result);
                         result.complete(found);
+                        open.removeIf(CompletableFuture::isDone);
                     }
                 }));
     }

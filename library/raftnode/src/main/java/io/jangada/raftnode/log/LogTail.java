@@ -124,11 +124,22 @@ public record LogTail(AppliedState base, List<Entry> entries) {
     private static void apply(StateMachine<?> machine, List<Command> commands, GroupLimits limits) {
         for (int begin = 0; begin < commands.size();) {
             List<Command> batch = firstBatch(commands.subList(begin, commands.size()), limits);
-            int count = machine.apply(batch).size();
+            int count = applyBatch(machine, batch);
             Invariant.check(count > 0 && count <= batch.size(),
                     "the state machine must return one result for each applied command", count,
                     batch.size());
             begin += count;
+        }
+    }
+
+    private static int applyBatch(StateMachine<?> machine, List<Command> batch) {
+        try {
+            return machine.apply(batch).size();
+        } catch (RuntimeException own) { // No group runs yet that would log the entry.
+            own.addSuppressed(new IllegalStateException(
+                    "the state machine has failed index=" + batch.getFirst().index() + " term="
+                            + batch.getFirst().term() + " lastIndex=" + batch.getLast().index()));
+            throw own;
         }
     }
 

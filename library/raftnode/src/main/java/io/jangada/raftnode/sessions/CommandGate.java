@@ -9,7 +9,10 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.membership.KnownVersions;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class CommandGate<R> implements GroupPart {
+    private static final Logger LOGGER = Loggers.named("RaftNode");
     /** No session has this ID, and the table's time never goes back. */
     private static final SessionCommand NO_EFFECT = new SessionCommand.Renew(0, 0);
 
@@ -30,6 +34,7 @@ public final class CommandGate<R> implements GroupPart {
     private final SessionClock clock;
     private final @Nullable SessionSetup sessions;
     private long limitsDueTick;
+    private boolean hasWarned;
 
     /** @param sessions null if the state machine has none */
     public CommandGate(Group group, Proposer<R> proposer, KnownVersions versions,
@@ -118,6 +123,14 @@ public final class CommandGate<R> implements GroupPart {
     /** Logs the limits for a table that release 11432c9b has written. */
     @Override
     public void tick(long nowTick) {
+        if (sessions != null && sessions.hasExpiredByConfiguration() && !hasWarned) {
+            hasWarned = true;
+            LOGGER.log(group.level(Level.WARNING, "calls of an earlier release have expired"),
+                    "calls of an earlier release have expired by the configured "
+                            + sessions.limits()
+                            + ": if that release ran with other limits, this member has lost calls; then set those limits again, and let the others repair it on an empty disk group="
+                            + group.id());
+        }
         if (sessions != null && sessions.isUsed() && !sessions.hasLoggedLimits()
                 && group.status().leader() != 0 && nowTick >= limitsDueTick) {
             limitsDueTick = nowTick + 10L * group.config().electionTimeoutTicks();

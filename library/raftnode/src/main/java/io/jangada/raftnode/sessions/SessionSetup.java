@@ -30,6 +30,7 @@ public final class SessionSetup {
     private volatile boolean isUsed;
     private volatile boolean hasLoggedLimits;
     private volatile long configuredToIndex;
+    private volatile boolean hasExpiredByConfiguration;
 
     /** @param addedVersion the version of the program that has added the sessions; 0 if the group has begun with them */
     public SessionSetup(SessionLimits limits, int addedVersion) {
@@ -80,6 +81,17 @@ public final class SessionSetup {
 
     public long configuredToIndex() {
         return configuredToIndex;
+    }
+
+    /** Records that {@code table} has found the session of a call expired. */
+    public void expiredIn(SessionTable table) {
+        if (!table.hasLoggedLimits() && configuredToIndex > 0) {
+            hasExpiredByConfiguration = true;
+        }
+    }
+
+    boolean hasExpiredByConfiguration() {
+        return hasExpiredByConfiguration;
     }
 
     static boolean isMarked(Bytes logged) {
