@@ -10,6 +10,7 @@
   <modules>
     <module>flags</module>
     <module>sharded-store</module>
+    <module>job-queue</module>
     <module>migration</module>
     <module>spring-web</module>
     <module>spring-webflux</module>
