@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,16 +211,17 @@ final class ProgramRun {
     private ProgramHost recoverOn(List<ProgramHost> survivors) throws IOException {
         var plans = survivors.stream().map(host -> host.node().planRecovery()).toList();
         await("every call ends", () -> plans.stream().allMatch(CompletableFuture::isDone));
-        var made = plans.stream().filter(plan -> !plan.isCompletedExceptionally()).toList();
-        if (made.size() != 1) {
+        int[] made = IntStream.range(0, plans.size())
+                .filter(i -> !plans.get(i).isCompletedExceptionally()).toArray();
+        if (made.length != 1) {
             throw new Violation("one survivor recovers", plans.stream()
                     .map(plan -> plan.handle(
                             (value, failure) -> String.valueOf(failure == null ? value : failure))
                             .join())
                     .toList().toString());
         }
-        ProgramHost chosen = survivors.get(plans.indexOf(made.getFirst()));
-        RecoveryPlan plan = made.getFirst().join();
+        ProgramHost chosen = survivors.get(made[0]);
+        RecoveryPlan plan = plans.get(made[0]).join();
         tell("host " + chosen.id + " recovers: " + plan);
         history.recovered(plan);
         chosen.stopGroup();

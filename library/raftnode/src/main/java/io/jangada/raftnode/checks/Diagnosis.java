@@ -95,7 +95,7 @@ public final class Diagnosis implements GroupPart {
                 .toList();
     }
 
-    /** @param failedEntries names the entries for which the state machine has thrown */
+    /** What is wrong now. {@code failedEntries} names the entries for which the state machine has thrown. */
     public List<GroupProblem> problems(RaftStatus raft, String failedEntries) {
         GroupStatus status = group.status();
         if (status.isStopped()) {
@@ -122,7 +122,7 @@ public final class Diagnosis implements GroupPart {
                 .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
                         "the states of the members " + Comparisons.hex(found.differing())
                                 + " differ at index " + found.index())));
-        return problems;
+        return List.copyOf(problems);
     }
 
     private void addMembership(GroupStatus status, List<GroupProblem> problems) {

@@ -292,7 +292,7 @@ class RaftClusterTest {
     }
 
     @Test
-    void membersThatDifferFailTheTestEvenIfTheyEndEqual() {
+    void membersThatDifferFailTheTestAtOnce() {
         try (var counters = counters(3, 1)) {
             add(counters, 1);
             counters.runFor(Duration.ofSeconds(1));
@@ -300,9 +300,7 @@ class RaftClusterTest {
 
             assertThatThrownBy(() -> {
                 add(counters, 1);
-                counters.await(() -> counters.state(2).count == 3);
-                counters.state(2).count--;
-                counters.close();
+                counters.runFor(Duration.ofSeconds(1));
             }).isInstanceOf(AssertionError.class).hasMessageContaining("HashSet");
         }
     }
