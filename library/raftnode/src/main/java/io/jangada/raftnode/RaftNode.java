@@ -224,8 +224,8 @@ public final class RaftNode<R> {
 
     /**
      * Compares the states of all members after the last entry of this member's log. Each takes a snapshot there, and computes its checksum in
-     * the background. A difference only means something if the state machine {@linkplain StateMachine#isComparable writes equal states
-     * alike}. Under load, call this on the leader: the others may be ahead of a follower.
+     * the background. A difference only means something if the state machine writes equal states
+     * alike. Under load, call this on the leader: the others may be ahead of a follower.
      *
      * @param within how long to wait for the members
      * @return completed by the node loop. It fails with an {@link IllegalStateException} if the group stops, or this member has no state yet

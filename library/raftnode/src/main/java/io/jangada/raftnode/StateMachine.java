@@ -112,11 +112,11 @@ public interface StateMachine<R> {
     }
 
     /**
-     * Whether equal states always give equal bytes in {@link StateSnapshot#writeTo}. If so, the leader {@linkplain RaftNode#compareMembers
-     * compares the members} after each of its snapshots, and each member then writes its whole state once more. The default is true for a
-     * state in memory. The thread that starts the group calls this.
+     * Whether the leader should {@linkplain RaftNode#compareMembers compare the members} after each of its snapshots; by default not. Equal
+     * states must then give equal bytes in {@link StateSnapshot#writeTo}, and a second snapshot may be open beside the first. The thread that
+     * starts the group calls this.
      */
     default boolean isComparable() {
-        return !isPersistent();
+        return false;
     }
 }

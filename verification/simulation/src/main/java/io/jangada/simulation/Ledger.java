@@ -71,6 +71,11 @@ final class Ledger implements StateMachine<String> {
     }
 
     @Override
+    public boolean isComparable() {
+        return true;
+    }
+
+    @Override
     public AppliedState recover() {
         return AppliedState.NONE;
     }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * KiB. Time is virtual and only advances during the calls below, so a test never really waits. The
  * same seed and the same calls give the same run. For one thread.
  *
- * <p>The cluster compares its members while time passes, if the state machine {@linkplain StateMachine#isComparable allows that}. If two
+ * <p>The cluster compares its members while time passes, by the bytes of their snapshots. If two
  * states differ after the same entry, the waiting call or {@link #close} throws an {@link AssertionError}.
  *
  * @param <R> the result of a command
@@ -298,6 +298,11 @@ public final class RaftCluster<R, S> implements AutoCloseable {
             throw new IllegalArgumentException("a force cannot take " + span);
         }
         hosts.forceSpans.put(member, span);
+    }
+
+    /** Ends the comparisons in this group, for a state machine that writes equal states in different ways. */
+    public void stopComparing() {
+        group.stopComparing();
     }
 
     /** Advances the virtual time by {@code span}. */

@@ -3,7 +3,6 @@ package io.jangada.testkit.raft;
 
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.SnapshotProgress;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.status.internal.StateChecksums;
@@ -31,10 +30,14 @@ final class StateHistory {
     private final Map<Position, Seen> seen = new HashMap<>();
     private final Map<Long, Long> checkedIndexes = new HashMap<>();
     private long bytes;
-    private boolean hasFailed;
+    private boolean isOver;
 
     StateHistory(long group) {
         this.group = group;
+    }
+
+    void stop() {
+        isOver = true;
     }
 
     void forget(long member) {
@@ -43,15 +46,13 @@ final class StateHistory {
 
     /** Throws an {@link AssertionError} at the first difference. Call it between two tasks of the cluster. */
     void check(RaftNode<?> node, StateMachine<?> machine, boolean isLast) {
-        if (hasFailed || (!isLast && (bytes > BYTES_MAX || seen.size() > COUNT_MAX))) {
+        if (isOver || (!isLast && (bytes > BYTES_MAX || seen.size() > COUNT_MAX))) {
             return;
         }
         RaftStatus status = node.status();
         if (status.stopped()
                 || status.applied() == checkedIndexes.getOrDefault(status.memberId(), 0L)
-                || !machine.isComparable()
-                || node.snapshotProgress().stream()
-                        .anyMatch(one -> one.step() == SnapshotProgress.Step.RESTORING)) {
+                || !node.snapshotProgress().isEmpty()) {
             return;
         }
         checkedIndexes.put(status.memberId(), status.applied());
@@ -59,12 +60,12 @@ final class StateHistory {
             Seen first = seen.putIfAbsent(new Position(node.details().version(), status.applied()),
                     new Seen(status.memberId(), checksum));
             if (first != null && first.checksum() != checksum) {
-                hasFailed = true;
+                isOver = true;
                 throw new AssertionError("in group " + group + ", the state of member "
                         + status.memberId() + " after index " + status.applied()
                         + " differs from the one that member " + first.member()
                         + " had there. Does the state machine use a clock, random numbers, or the order of a HashSet or a HashMap?"
-                        + " If only the bytes of its snapshots differ, sort them, or let isComparable return false");
+                        + " If only the bytes of its snapshots differ, sort them, or call RaftCluster.stopComparing");
             }
         });
     }

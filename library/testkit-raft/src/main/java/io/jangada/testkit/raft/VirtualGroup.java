@@ -89,6 +89,10 @@ final class VirtualGroup<R, S> {
         return nodes().stream().map(node -> node.status().applied()).distinct().count() <= 1;
     }
 
+    void stopComparing() {
+        history.stop();
+    }
+
     /** See {@link StateHistory#check}. */
     void compare(boolean isLast) {
         running.values().forEach(member -> history.check(member.node(), member.machine(), isLast));

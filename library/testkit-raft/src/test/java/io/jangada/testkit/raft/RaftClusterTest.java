@@ -2,6 +2,7 @@
 package io.jangada.testkit.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
@@ -354,5 +355,15 @@ class RaftClusterTest {
             assertThat(counters.await(client.call(Bytes.utf8("1"), 2)))
                     .isInstanceOf(SessionResult.Refused.class);
         }
+    }
+
+    @Test
+    void comparisonsCanBeStopped() {
+        var counters = counters(3, 1);
+        counters.stopComparing();
+        counters.state(2).count++;
+        add(counters, 1);
+
+        assertThatNoException().isThrownBy(counters::close);
     }
 }
