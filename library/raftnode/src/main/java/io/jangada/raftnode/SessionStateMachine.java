@@ -47,7 +47,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
     /** The position of a state machine in memory, which does not see every entry. */
     private AppliedState at = AppliedState.NONE;
-    /** Whether the table equals the rows of a staged state machine. An idle group never reads them. */
+    /** Whether the table equals the rows of a staged state machine. An idle group that has begun with sessions never reads them. */
     private boolean isLoaded;
 
     /**
@@ -120,7 +120,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                     "give the result of addedInVersion directly to the host, without another state machine around it");
         }
         isLoaded = false;
-        return machine.recover();
+        AppliedState recovered = machine.recover();
+        if (recovered.index() > 0) {
+            loadIfAdded();
+        }
+        return recovered;
     }
 
     @Override
@@ -275,6 +279,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         at = state;
         unload();
         machine.restore(state, isPersistent() ? in : restoreTable(in));
+        loadIfAdded();
     }
 
     /** Returns the rest of the snapshot. */
@@ -290,6 +295,14 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         return in;
     }
 
+    /* The host must know at once whether the sessions have begun. */
+    private void loadIfAdded() throws IOException {
+        if (setup.isAdded() && machine instanceof StagedStateMachine<R> staged) {
+            maybeLoad(staged);
+            setup.publish(table);
+        }
+    }
+
     private void unload() throws IOException {
         isLoaded = false;
         new SessionRows().loadInto(table);
@@ -300,6 +313,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     public void restoreFiles(AppliedState state, Path directory) throws IOException {
         unload();
         machine.restoreFiles(state, directory);
+        loadIfAdded();
     }
 
     /** The table, followed by the state of the wrapped machine. */

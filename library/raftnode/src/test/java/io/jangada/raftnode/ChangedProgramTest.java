@@ -195,6 +195,21 @@ class ChangedProgramTest {
                 .isEqualTo(new SessionResult.Applied<>(1));
     }
 
+    /* A member that has not introduced itself counts as one of version 1. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void addedSessionsGoOnWithoutAMember(boolean isOnDisk) throws IOException {
+        Program program = new Program(isOnDisk);
+        addSessions(program.start(1, 2, 3), 1, 2, 3);
+        Session<Integer> session = program.open(1);
+        program.cluster.result(program.node(1).takeSnapshot());
+
+        program.hosts.crash(3);
+        program.restart(1, 2);
+
+        assertThat(program.call(session, 1, "a")).isEqualTo(new SessionResult.Applied<>(1));
+    }
+
     private static void addSessions(Program program, long... ids) throws IOException {
         program.wrapper = machine -> SessionStateMachineTest.machine(machine, ONE)
                 .addedInVersion(2);

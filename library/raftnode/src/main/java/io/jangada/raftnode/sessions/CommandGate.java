@@ -56,7 +56,8 @@ public final class CommandGate<R> implements GroupPart {
         int needed = version;
         if (sessions != null && sessions.isAdded()) {
             logged = sessions.toLog(command);
-            needed = SessionSetup.isMarked(logged)
+            // After the first session, a member that is down must not hold up the others.
+            needed = SessionSetup.isMarked(logged) && !sessions.isUsed()
                     ? Math.max(version, sessions.addedVersion())
                     : version;
         } else if (SessionSetup.isMarked(command)) {
