@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StagedStateMachine;
@@ -59,7 +58,7 @@ public final class LifeCycle {
     /** See {@code HostedGroup}. */
     public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
 
-    private interface Change<T> {
+    interface Change<T> {
         T make() throws IOException;
     }
 
@@ -298,50 +297,6 @@ public final class LifeCycle {
         });
     }
 
-    /** Stops {@code node} for good if {@code term} belongs to a recovery that has left it out. Never blocks. */
-    void maybeFence(RunningNode<?> node, long term) {
-        long group = node.group().id();
-        if (node.loop().isStopped() || !Generations.supersedes(term, node.status().last())) {
-            return;
-        }
-        node.loop().fail(new SupersededException(group, Generations.of(term)));
-        CompletableFuture<?> unusedEnd = atRest(node, () -> {
-            inPlace(group).fence(term);
-            return true;
-        }); // If this fails, the peers tell the next start again.
-    }
-
-    CompletableFuture<GroupExport> exportFailed(RunningNode<?> node, ExportFile file) {
-        return atRest(node, new FailedExport(host, node, file, data.closing())::write);
-    }
-
-    /** Runs {@code change} in the background, once a stopped {@code node} has ended its last task. It stays in the registry. */
-    private <T> CompletableFuture<T> atRest(RunningNode<?> node, Change<T> change) {
-        long group = node.group().id();
-        CompletableFuture<T> result = new GuardedFuture<>();
-        Runnable work = () -> {
-            try {
-                result.complete(locked(group, () -> {
-                    if (groups.get(group) != node) {
-                        throw new IllegalStateException("group " + group
-                                + " has stopped, and was started again or given up");
-                    }
-                    data.release(group);
-                    return change.make();
-                }));
-            } catch (IOException | RuntimeException | StackOverflowError | LinkageError
-                    | AssertionError failed) {
-                result.completeExceptionally(failed);
-            }
-        };
-        CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
-            if (!host.fileWork.maybeExecute(work)) {
-                result.completeExceptionally(OpenHost.closed(host.settings.memberId()));
-            }
-        });
-        return result;
-    }
-
     private RecoveryInPlace inPlace(long group) {
         return new RecoveryInPlace(host, data, data.stored(group));
     }
@@ -390,7 +345,8 @@ public final class LifeCycle {
         }
     }
 
-    private <T> T locked(long group, Change<T> change) throws IOException {
+    /** Makes {@code change} while no other call changes the data of {@code group}. Blocks. */
+    <T> T locked(long group, Change<T> change) throws IOException {
         locks.lock(group);
         try {
             data.checkOpen();

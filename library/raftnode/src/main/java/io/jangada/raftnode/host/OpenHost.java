@@ -113,6 +113,7 @@ public final class OpenHost {
     final Introductions introductions;
     final LeaderBalancer balancer;
     final Questions questions;
+    final FailedGroups failedGroups;
 
     private final EventLoop walLoop;
     private final HostNetwork transport;
@@ -174,9 +175,10 @@ public final class OpenHost {
         balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership().next()),
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
-        lifeCycle = new LifeCycle(this, new GroupData(memberId, writer, walLoop, snapshots,
-                storedMembers, from::sessionUse, ledger, closing::get),
-                wal.isNew() && run.number() > 1);
+        var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
+                from::sessionUse, ledger, closing::get);
+        lifeCycle = new LifeCycle(this, data, wal.isNew() && run.number() > 1);
+        failedGroups = new FailedGroups(this, data, lifeCycle);
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */

@@ -39,7 +39,7 @@ final class PeerMessageHandler implements NetworkListener {
         }
         Message message = node.voting().fence().incoming(sent);
         if (message == null) {
-            host.lifeCycle().maybeFence(node, sent.term());
+            host.failedGroups.maybeFence(node, sent.term());
             tellOfRecovery(Set.of(group), notice -> host.peers.send(sent.from(), notice));
             return false;
         }
@@ -97,7 +97,7 @@ final class PeerMessageHandler implements NetworkListener {
                 reply.accept(new PeerMessage.Answer(asked.number(),
                         group(asked.group()).map(RecoveryPlanner::logEnd).orElse(Bytes.EMPTY)));
             case PeerMessage.Superseded notice -> host.node(notice.group())
-                    .ifPresent(node -> host.lifeCycle().maybeFence(node, notice.term()));
+                    .ifPresent(node -> host.failedGroups.maybeFence(node, notice.term()));
         }
     }
 

@@ -92,12 +92,12 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,13 +246,14 @@ public final class RunningNode<R> {
         var replays = new ReplayGuard(group, loop, log, gossip.skipped(),
                 () -> sessions == null ? 0 : sessions.configuredToIndex());
 
-        parts = Stream
-                .of(Stream.of(sleep, outbox, applies, commands, proposer, reads, voting.rejoin(),
-                        membership, versions, log, replays, comparisons, diagnosis),
-                        leadership.parts(),
-                        Stream.ofNullable(sessions).filter(SessionSetup::isAdded).map(
-                                added -> host.settings.sessionUse(id).watch(added, host.fileWork)))
-                .<GroupPart>flatMap(some -> some).toList();
+        List<GroupPart> all = new ArrayList<>(
+                List.of(sleep, outbox, applies, commands, proposer, reads, voting.rejoin(),
+                        membership, versions, log, replays, comparisons, diagnosis));
+        leadership.parts().forEach(all::add);
+        if (sessions != null && sessions.isAdded()) {
+            all.add(host.settings.sessionUse(id).watch(sessions, host.fileWork));
+        }
+        parts = List.copyOf(all);
         peers.start(applied.confState(), group.members(), storage.durable().index());
         snapshots.countFrom(applied.index());
         snapshots.attach(log);
@@ -437,7 +438,7 @@ public final class RunningNode<R> {
         ExportFile target = new ExportFile(host.settings.disk(), requireNonNull(file, "file"));
         if (loop.isStopped()) {
             return ended.thenCompose(ignored -> group.status().failure().isPresent()
-                    ? host.lifeCycle().exportFailed(this, target)
+                    ? host.failedGroups.export(this, target)
                     : export(target));
         }
         return export(target);
