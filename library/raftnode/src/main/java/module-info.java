@@ -13,7 +13,7 @@ module io.jangada.raftnode {
 
     exports io.jangada.raftnode;
 
-    // Not API. The server may be on the class path, which a qualified export cannot name.
+    // Not API. The server and the client may be on the class path, which a qualified export cannot name.
     exports io.jangada.raftnode.internal;
     exports io.jangada.raftnode.status.internal;
     exports io.jangada.raftnode.trace.internal;

@@ -56,6 +56,7 @@ class ArrowsTest {
         "io.jangada.testkit,      'io.jangada.raft io.jangada.raftnode io.jangada.server io.jangada.api io.jangada.wal io.jangada.network'",
         "io.jangada.simulation,   'io.jangada.raft io.jangada.raftnode io.jangada.mvcc io.jangada.server io.jangada.api io.jangada.wal io.jangada.network io.jangada.checker'",
         "io.jangada.cli,          'io.jangada.server io.jangada.api'",
+        "io.jangada.cli.internal.groups, 'io.jangada.cli io.jangada.client io.jangada.raft io.jangada.raftnode io.jangada.network'",
         "io.jangada.proof,        'io.jangada.server io.jangada.api io.jangada.cli io.jangada.conformance io.jangada.checker io.jangada.simulation'"})
     void knowsOnlyWhatItMay(String module, String allowed) {
         DescribedPredicate<JavaClass> ofOurs = resideInAPackage("io.jangada..");
@@ -63,7 +64,9 @@ class ArrowsTest {
                 (module + ".. " + allowed.replace(" ", ".. ") + "..").trim().split(" "));
         assertThat(House.CLASSES.that(resideInAPackage(module + ".."))).as("classes of " + module)
                 .isNotEmpty();
-        noClasses().that().resideInAPackage(module + "..")
+        // The one command for embedded groups has a row of its own.
+        noClasses().that().resideInAPackage(module + "..").and()
+                .resideOutsideOfPackage(module + ".internal.groups")
                 .should().dependOnClassesThat(ofOurs.and(DescribedPredicate.not(may)))
                 .check(House.CLASSES);
     }

@@ -31,7 +31,8 @@ class ModulesTest {
     private static final Set<String> FOR_THE_SERVER = Set.of("io.jangada.wal.internal",
             "io.jangada.network.internal", "io.jangada.network.files.internal",
             "io.jangada.network.pem.internal", "io.jangada.raftnode.internal",
-            "io.jangada.raftnode.trace.internal", "io.jangada.raftnode.wire.internal");
+            "io.jangada.raftnode.status.internal", "io.jangada.raftnode.trace.internal",
+            "io.jangada.raftnode.wire.internal");
 
     @ParameterizedTest
     @FieldSource("MODULES")

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a program learns about its leadership, and about its followers. */
-class LeadershipTest {
+class LeadershipEventsTest {
     private final Hosts hosts = new Hosts(3);
     private final Cluster cluster = hosts.cluster;
     private final List<String> events = new ArrayList<>();
     private final long term;
 
-    LeadershipTest() throws IOException {
+    LeadershipEventsTest() throws IOException {
         hosts.begin(1, 1, 2, 3);
         term = hosts.lead(1, 1).status().term();
     }
@@ -32,10 +32,15 @@ class LeadershipTest {
         observe(2);
         cluster.stalls.stallApplies(2, true);
         hosts.write(1, 1, "a");
+        cluster.loses = parcel -> parcel.to() == 2
+                && parcel.message().orElse(null) instanceof Message.AppendResponse;
         hosts.lead(2, 1);
         assertThat(events).containsExactly("1 began " + term + " []", "1 ended " + term);
 
         cluster.stalls.stallApplies(2, false);
+        cluster.loops.runFor(Duration.ofMillis(100));
+        assertThat(events).as("before the first entry of the term is committed").hasSize(2);
+        cluster.loses = parcel -> false;
         hosts.pause();
 
         assertThat(events).hasSize(3).endsWith("2 began " + (term + 1) + " [a]");
