@@ -13,6 +13,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -152,7 +153,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
 
     void fail(Throwable cause) {
         boolean isTls = TlsFailure.isTls(cause);
-        String reason = isTls ? TlsFailure.reason(cause) : cause.toString();
+        String reason = isTls ? TlsFailure.reason(cause) : describe(cause);
         boolean isMismatch = isTls
                 ? !reason.equals(TlsFailure.CLOSED)
                 : cause instanceof DecoderException;
@@ -161,6 +162,12 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
         } else {
             end(Failure.UNREACHABLE, reason);
         }
+    }
+
+    private static String describe(Throwable cause) {
+        return cause instanceof SocketException && cause.getMessage() != null
+                ? cause.getMessage()
+                : cause.toString();
     }
 
     private void end(Failure failure, String reason) {

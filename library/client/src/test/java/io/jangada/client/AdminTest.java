@@ -69,8 +69,9 @@ class AdminTest {
         assertThat(directory.resolve("backup")).isNotEmptyFile();
         assertThat(admin.remove(1, 2).voters()).containsExactly(1L, 4L);
 
-        assertThatThrownBy(() -> admin.remove(1, 9)).isInstanceOfSatisfying(AdminException.class,
-                failed -> assertThat(failed.isInDoubt()).isFalse());
+        assertThatThrownBy(() -> admin.remove(1, 9)).hasMessageContaining("unknown member")
+                .isInstanceOfSatisfying(AdminException.class,
+                        failed -> assertThat(failed.isInDoubt()).isFalse());
         assertThatThrownBy(() -> admin.transferLeadership(1, 9))
                 .hasMessageContaining("9 is no voter");
         assertThatThrownBy(() -> admin.show(2))

@@ -22,6 +22,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -119,10 +120,11 @@ final class Administration {
                     .reason() == ChangeRefusal.NOT_CAUGHT_UP ->
                 new Outcome.Failed(Failure.INVALID,
                         refused.explanation()
-                                + "; it stays a learner: start the group there with GroupStart.JOIN and repeat the call, or remove it");
+                                + ": start the group there with GroupStart.JOIN and repeat the call, or remove it");
             case ChangeResult.Refused refused ->
                 new Outcome.Failed(refused.reason().mayRetry() ? Failure.REFUSED : Failure.INVALID,
-                        refused.explanation());
+                        refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": "
+                                + refused.explanation());
             case ChangeResult.Unknown unknown ->
                 new Outcome.Failed(Failure.UNKNOWN, "the change has no result: " + unknown.cause());
         });
