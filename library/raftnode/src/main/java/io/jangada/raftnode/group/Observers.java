@@ -37,18 +37,10 @@ public final class Observers {
         }
     }
 
-    /** Calls all observers, and then throws the first one's exception. So each hears that a leadership has ended. */
+    /** Calls all observers. */
     public void tell(Consumer<RaftObserver> news) {
-        RuntimeException first = null;
         for (RaftObserver observer : observers) {
-            try {
-                Interrupts.clearAfter(() -> news.accept(observer));
-            } catch (RuntimeException thrown) {
-                first = first == null ? thrown : first;
-            }
-        }
-        if (first != null) {
-            throw first;
+            Interrupts.clearAfter(() -> news.accept(observer));
         }
     }
 
