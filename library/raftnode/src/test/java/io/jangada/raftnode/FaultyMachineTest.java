@@ -151,6 +151,19 @@ class FaultyMachineTest {
         assertThat(open).isCompletedExceptionally();
     }
 
+    @Test
+    void comparisonsAtOneIndexShareTheirChecksums() throws IOException {
+        Program program = new Program(false).start(1, 2, 3);
+        program.cluster.stalls.stallApplies(3, true);
+        var both = Stream.of(1L, 2L).map(id -> program.node(id).compareMembers(Cluster.LONG))
+                .toList();
+        program.hosts.pause();
+
+        program.cluster.stalls.stallApplies(3, false);
+
+        assertThat(both).map(program.cluster::result).flatMap(StateComparison::missing).isEmpty();
+    }
+
     private static StateComparison compare(Program program) {
         return program.cluster.result(program.node(1).compareMembers(Hosts.WHILE));
     }

@@ -102,6 +102,22 @@ class LeadershipEventsTest {
                 .singleElement().asString().startsWith("no majority: the voters 1,2 ");
     }
 
+    @Test
+    void observerThatThrowsKeepsTheEndFromNoOtherOne() {
+        hosts.node(1, 1).addObserver(new RaftObserver() {
+            @Override
+            public void leadershipEnded(long ended) {
+                throw new IllegalStateException("as asked");
+            }
+        });
+        observe(1);
+
+        hosts.lead(2, 1);
+
+        assertThat(events).endsWith("1 ended " + term);
+        assertThat(hosts.node(1, 1).status().stopped()).isTrue();
+    }
+
     private void assertRefused(CompletableFuture<ProposalResult<Integer>> proposal) {
         assertThat(cluster.result(proposal)).isInstanceOfSatisfying(ProposalResult.Refused.class,
                 refused -> {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the checksum of this member's state after a given entry. A new request ends one that still waits. Thread-safe. */
+/** Computes the checksum of this member's state after a given entry. A request ends one that still waits for another entry. Thread-safe. */
 public final class OwnChecksum {
     private static final Logger LOGGER = Loggers.named("RaftNode");
 
@@ -33,8 +33,12 @@ public final class OwnChecksum {
 
     /** The result is empty if the state has passed {@code index}, or cannot be written. It never comes if the state does not get there. */
     CompletableFuture<OptionalLong> at(long index) {
-        Request request = new Request();
-        Request before = waiting.getAndSet(request);
+        Request request = new Request(index);
+        Request before = waiting
+                .getAndUpdate(open -> open != null && open.wantedIndex == index ? open : request);
+        if (before != null && before.wantedIndex == index) {
+            return before.checksum;
+        }
         if (before != null) {
             before.checksum.complete(OptionalLong.empty());
             applier.forgetOver();
@@ -46,6 +50,11 @@ public final class OwnChecksum {
 
     private final class Request implements AppliedIndex.Waiter {
         private final CompletableFuture<OptionalLong> checksum = new CompletableFuture<>();
+        private final long wantedIndex;
+
+        Request(long wantedIndex) {
+            this.wantedIndex = wantedIndex;
+        }
 
         @Override
         public void ready(long index) {

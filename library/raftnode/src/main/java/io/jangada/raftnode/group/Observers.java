@@ -37,10 +37,18 @@ public final class Observers {
         }
     }
 
-    /** Calls all observers. */
+    /** Calls all observers, and then throws the first one's exception. So each hears that a leadership has ended. */
     public void tell(Consumer<RaftObserver> news) {
+        RuntimeException first = null;
         for (RaftObserver observer : observers) {
-            Interrupts.clearAfter(() -> news.accept(observer));
+            try {
+                Interrupts.clearAfter(() -> news.accept(observer));
+            } catch (RuntimeException thrown) {
+                first = first == null ? thrown : first;
+            }
+        }
+        if (first != null) {
+            throw first;
         }
     }
 
