@@ -30,6 +30,6 @@ public record RaftStatus(long memberId, long leader, long term, RoleName role, l
 
     /** Whether this member leads. A member that has stopped does not. */
     public boolean isLeader() {
-        return role == RoleName.LEADER;
+        return role == RoleName.LEADER && !stopped;
     }
 }

@@ -4,6 +4,7 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
+import io.jangada.raft.RoleName;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.time.Duration;
@@ -116,6 +117,19 @@ class LeadershipEventsTest {
 
         assertThat(events).endsWith("1 ended " + term);
         assertThat(hosts.node(1, 1).status().stopped()).isTrue();
+    }
+
+    /* Until its core has stopped, a leader may still commit. No follower does that by itself. */
+    @Test
+    void stoppingLeaderLeadsNoLongerButKeepsItsRoleUntilItsCoreStops() {
+        RaftNode<Integer> leader = hosts.node(1, 1);
+
+        CompletableFuture<Void> stopped = leader.stop();
+
+        assertThat(leader.status().isLeader()).isFalse();
+        assertThat(leader.status().role()).isEqualTo(RoleName.LEADER);
+        cluster.result(stopped);
+        assertThat(leader.status().role()).isEqualTo(RoleName.FOLLOWER);
     }
 
     private void assertRefused(CompletableFuture<ProposalResult<Integer>> proposal) {

@@ -11,7 +11,6 @@ import io.jangada.raft.RaftTracer;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.ReadState;
 import io.jangada.raft.Ready;
-import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.Status;
 import io.jangada.raft.model.ConfChange;
@@ -464,14 +463,14 @@ public final class RunningNode<R> {
     public RaftStatus status() {
         BasicStatus basic = node.status();
         GroupStatus own = group.status();
-        boolean isStopped = loop.isStopped();
+        // A core that has stopped keeps its last role.
         SoftState soft = basic.softState();
         return new RaftStatus(group.memberId(),
-                isStopped && soft.leader() == group.memberId() ? 0 : soft.leader(),
-                basic.hardState().term(), isStopped ? RoleName.FOLLOWER : soft.role(),
+                own.isStopped() ? own.leader() : soft.leader(),
+                basic.hardState().term(), own.isStopped() ? own.role() : soft.role(),
                 basic.hardState().commit(),
                 applier.index(), basic.last(), log.firstIndex(), own.confState(),
-                proposer.commands().count(), reads.count(), own.votes(), isStopped);
+                proposer.commands().count(), reads.count(), own.votes(), loop.isStopped());
     }
 
     public CompletableFuture<Status> coreStatus() {
