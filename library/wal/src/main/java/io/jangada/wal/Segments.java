@@ -156,11 +156,21 @@ final class Segments {
     }
 
     /** See {@link Wal#purge}. */
-    void purge() throws WalFailedException {
+    void purge() throws WalException {
+        deleteUnneeded();
+        long beforeBytes = Long.MAX_VALUE;
+        while (!waitsForRoom && content.closedBytes() < beforeBytes && planner.areCopiesOverdue()) {
+            beforeBytes = content.closedBytes();
+            rollIfThereIsRoom(planner.chooseCopies());
+            deleteUnneeded();
+        }
+        planner.askGroups();
+    }
+
+    private void deleteUnneeded() throws WalFailedException {
         try {
             planner.takeDeletions().forEach(segment -> preparer.remove(segment.path()));
             preparer.checkRemoved();
-            planner.askGroups();
         } catch (IOException e) {
             throw failed("deleting old segments in " + directory, e);
         }
@@ -235,11 +245,15 @@ final class Segments {
     /** Continues in a segment with the current format, if there is room for one. */
     private void leaveOldFormat() throws WalException {
         if (active.header().version() < SegmentHeader.VERSION) {
-            try {
-                roll(Rewrite.NONE, new BatchBuffer());
-            } catch (WalFullException ignored) {
-                // The next force tries again, if the old segment cannot take its batch.
-            }
+            rollIfThereIsRoom(Rewrite.NONE);
+        }
+    }
+
+    private void rollIfThereIsRoom(Rewrite rewrite) throws WalException {
+        try {
+            roll(rewrite, new BatchBuffer());
+        } catch (WalFullException ignored) {
+            // The next force tries again, if the old segment cannot take its batch.
         }
     }
 

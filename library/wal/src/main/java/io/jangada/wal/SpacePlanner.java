@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class SpacePlanner {
     private static final int SPREAD_SEGMENTS = 3;
     /** The groups that are spared a snapshot have at most this fraction of the limit together. */
     private static final int SPARED_DIVISOR = 64;
+
+    /** The closed segments may exceed the limit by so many segments, whatever the groups hold. */
+    private static final int SLACK_SEGMENTS = 4;
 
     private final LogContent content;
     private final long segmentBytes;
@@ -100,6 +104,31 @@ final class SpacePlanner {
             }
         }
         return holders;
+    }
+
+    /**
+     * Whether the log is beyond its bound, so that the copies cannot wait for a full segment. A large group has then released its
+     * entries, and small ones still hold the segments.
+     */
+    boolean areCopiesOverdue() {
+        long beyondBytes = content.closedBytes() - closedBytesMax;
+        long allowedBytes = SLACK_SEGMENTS * segmentBytes;
+        if (beyondBytes <= allowedBytes || lacksRoom || !unreadable.isEmpty()) {
+            return false;
+        }
+        Set<Long> counted = new HashSet<>();
+        long passedBytes = 0;
+        for (LogContent.ClosedSegment old : content.closedSegments()) {
+            if (passedBytes < beyondBytes && allowedBytes < beyondBytes) {
+                passedBytes += old.segment().header().fileBytes();
+                for (long group : content.holders(old).keySet()) {
+                    allowedBytes += counted.add(group)
+                            ? GAIN_MIN * content.group(group).bytes()
+                            : 0;
+                }
+            }
+        }
+        return allowedBytes < beyondBytes;
     }
 
     /** Chooses the copies for the next segment. The newest closed segment does not count: the next marks usually free it. */

@@ -342,7 +342,8 @@ public final class Wal implements Closeable {
 
     /**
      * Deletes the oldest segments in the background, as long as no group needs their entries. A
-     * group needs the entries after its durable mark.
+     * group needs the entries after its durable mark. If few entries keep the log far beyond its
+     * {@linkplain #limit limit}, the call first copies them into a new segment.
      *
      * @throws WalFailedException if the log has failed, or a deletion has
      */

@@ -117,4 +117,34 @@ class RewriteTest {
                     .isInstanceOf(WalCorruptException.class).hasMessageContaining("entry 1");
         }
     }
+
+    /** Seed 3201695974: a blocked group released its entries, and no later write began a segment. */
+    @Test
+    void logReturnsToItsBoundWithoutFurtherWrites() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (Wal wal = begin(disk)) {
+            wal.limit(4096, new SpaceListener() {
+                @Override
+                public void release(long group, long index) {}
+
+                @Override
+                public void unreadable(long group, boolean isOverdue) {}
+            });
+            for (long index = 1; index <= ROUNDS; index++) {
+                wal.append(BUSY, new HardState(1, 1, index),
+                        WalFixture.entries(1, index, index, 2_500));
+                wal.force();
+                wal.purge();
+            }
+            assertThat(wal.closedBytes()).isGreaterThan(8 * 4096);
+
+            wal.mark(BUSY,
+                    new SnapshotMark(new EntryId(1, ROUNDS), ConfState.ofVoters(List.of(1L))));
+            wal.force();
+            wal.purge();
+
+            assertThat(wal.closedBytes()).isLessThanOrEqualTo(4096);
+        }
+        assertWhole(disk, "after a stop");
+    }
 }
