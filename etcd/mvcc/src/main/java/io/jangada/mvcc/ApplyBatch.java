@@ -103,7 +103,7 @@ public final class ApplyBatch {
      * all its changes, so compact the revisions that you skip. The listener learns of such a batch as of a restore.
      *
      * @param position the revision as in {@link HistoryVisitor}; not before the current revision
-     * @param keyValue as in {@link HistoryVisitor}; if it is empty, only the revision rises. The key is attached to its lease if that exists
+     * @param keyValue as in {@link HistoryImport#change}. The key is attached to its lease if that exists
      * @throws MalformedHistoryException if this cannot be the next change; then nothing has changed
      */
     public void importChange(ByteString position, ByteString keyValue)
@@ -114,7 +114,9 @@ public final class ApplyBatch {
         if (id.main() < revision || (id.main() == revision && !isLatest(id, changed.key()))) {
             throw new MalformedHistoryException(id + " comes after revision " + revision);
         }
-        if (!keyValue.isEmpty()) {
+        if (keyValue.isEmpty()) {
+            BumpRow.add(id, pending);
+        } else {
             begin().commitImported(id, changed);
         }
         revision = id.main();

@@ -34,7 +34,10 @@ final class HistoryHash {
      * were compacted later must still exist.
      */
     static KvHash of(Reads reads, long revision, long compactRevision) {
-        long keptAt = revision >= 1 && reads.hasKeys(revision) ? revision : compactRevision;
+        BumpRow bump = new BumpRow(reads.reader(), revision);
+        long keptAt = revision >= 1 && (bump.rest().isPresent() || reads.hasKeys(revision))
+                ? revision
+                : compactRevision;
         CRC32C crc = new CRC32C();
         crc.update(BUCKET.asReadOnlyByteBuffer());
         try (Cursor rows = reads.reader().cursor(Table.HISTORY, ByteString.EMPTY,
@@ -44,11 +47,15 @@ final class HistoryHash {
                 Version version = Version.decode(rows.value());
                 if (version.link().id().main() > compactRevision
                         || isKept(version, keptAt, reads, lookback)) {
-                    crc.update(rows.key().asReadOnlyByteBuffer());
+                    ByteString position = rows.key();
+                    bump.takeBefore(position).map(ByteString::asReadOnlyByteBuffer)
+                            .ifPresent(crc::update);
+                    crc.update(position.asReadOnlyByteBuffer());
                     crc.update(version.content().asReadOnlyByteBuffer());
                 }
             }
         }
+        bump.rest().map(ByteString::asReadOnlyByteBuffer).ifPresent(crc::update);
         return new KvHash(crc.getValue(), compactRevision, revision, reads.revision());
     }
 

@@ -50,8 +50,8 @@ public final class HistoryImport implements AutoCloseable {
     }
 
     /**
-     * Adds the next change in the order of history. A change with an empty {@code keyValue} or an
-     * empty key only advances the revision; use it to skip revisions.
+     * Adds the next change in the order of history. A change with an empty {@code keyValue} changes no key; use it
+     * to skip revisions. As in etcd, the hashes and the history keep the last such put.
      *
      * @param revision as in {@link HistoryVisitor}
      * @param keyValue as in {@link HistoryVisitor}
@@ -65,6 +65,7 @@ public final class HistoryImport implements AutoCloseable {
         last = id;
         ByteString key = changed.key();
         if (key.isEmpty()) {
+            BumpRow.add(id, pending);
             return;
         }
         Optional<Version> latest = reads().current(key);

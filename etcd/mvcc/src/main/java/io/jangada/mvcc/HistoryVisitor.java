@@ -15,7 +15,8 @@ public interface HistoryVisitor {
      *
      * @param revision the position of the change in etcd's format: big-endian main, '_',
      *     big-endian sub, and 't' for a tombstone
-     * @param keyValue the encoded {@link KeyValue}; for a tombstone, it only has the key
+     * @param keyValue the encoded {@link KeyValue}; for a tombstone, it only has the key. It is empty for
+     *     the row that {@code --bump-revision} has left in an imported etcd
      */
     void change(ByteString revision, ByteString keyValue) throws IOException;
 }

@@ -2,6 +2,7 @@
 package io.jangada.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
@@ -187,6 +188,7 @@ public final class ReadView implements AutoCloseable {
      * call it on an event loop.
      */
     public void history(HistoryVisitor visitor) throws IOException {
+        BumpRow bump = new BumpRow(published.snapshot(), Long.MAX_VALUE);
         try (Cursor rows = published.snapshot().cursor(Table.HISTORY, ByteString.EMPTY,
                 ByteString.EMPTY)) {
             for (; rows.isValid(); rows.next()) {
@@ -195,8 +197,17 @@ public final class ReadView implements AutoCloseable {
                     throw new CorruptStoreException("history holds a change "
                             + version.link().id() + " in the place of another");
                 }
+                visit(bump.takeBefore(rows.key()), visitor);
                 visitor.change(rows.key(), version.content());
             }
+        }
+        visit(bump.rest(), visitor);
+    }
+
+    private static void visit(Optional<ByteString> bumpRow, HistoryVisitor visitor)
+            throws IOException {
+        if (bumpRow.isPresent()) {
+            visitor.change(bumpRow.get(), ByteString.EMPTY);
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.MemoryBackend;
 import java.io.IOException;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,6 +192,34 @@ class HistoryImportTest {
         refuses(row, new KeyValue(bytes("k"), 5, 4, 2, bytes("v"), 0).encode());
         refuses(row, new KeyValue(bytes("k"), 3, 4, 0, bytes("v"), 0).encode());
         refuses(Rows.history(1, 0, EventType.DELETE), KeyValue.deleted(bytes("k"), 0).encode());
+    }
+
+    /** etcd hashes the position of the last put without a key-value, in its place among the other rows. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hashAndHistoryHaveTheRowOfTheLastBump(boolean isLastRow) throws IOException {
+        try (MvccStore store = MvccStore.open(new MemoryBackend())) {
+            HistoryImport filling = store.importHistory();
+            filling.change(Rows.history(5, 0, EventType.PUT), ByteString.EMPTY);
+            filling.change(Rows.history(9, 0, EventType.PUT), ByteString.EMPTY);
+            filling.finish(9, 9, -1);
+            finishCompaction(store);
+            ByteString expected = Rows.history(9, 0, EventType.PUT);
+            if (!isLastRow) {
+                StoreContract.put(store, "k", "v");
+                expected = expected.concat(Rows.history(10, 0, EventType.PUT))
+                        .concat(new KeyValue(bytes("k"), 10, 10, 1, bytes("v"), 0).encode());
+            }
+            CRC32C crc = new CRC32C();
+            crc.update(bytes("key").concat(expected).toByteArray());
+
+            try (ReadView view = store.view()) {
+                ByteString.Output rows = ByteString.newOutput();
+                view.history((position, keyValue) -> position.concat(keyValue).writeTo(rows));
+                assertThat(rows.toByteString()).isEqualTo(expected);
+                assertThat(view.hashKv(0).hash()).isEqualTo(crc.getValue());
+            }
+        }
     }
 
     private static void refuses(ByteString revision, ByteString keyValue) {

@@ -314,7 +314,7 @@ public final class Applier implements StateMachine<ApplyResult> {
         if (!rules.hasStandby()) {
             return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
         }
-        StandbyState state = new StandbyApplier(batch, standby, allowance,
+        StandbyState state = new StandbyApplier(batch, standby, rules, allowance,
                 call -> effects.add(() -> call.accept(observer)))
                 .apply(request.getStandby(),
                         () -> auth.apply(batch, request, entry.index(), effects));

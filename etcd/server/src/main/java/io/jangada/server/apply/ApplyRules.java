@@ -39,6 +39,7 @@ record ApplyRules(int version, long smallestBytes) {
     private static final int FIRST = 1;
     private static final int SECOND = 2;
     private static final int THIRD = 3;
+    private static final int FOURTH = 4;
     private static final int REVOKED_KEYS_MAX = 100_000;
     /** The maximum depth of nested messages in version 1: protobuf's default. */
     private static final int FIRST_DEPTH_MAX = 100;
@@ -98,6 +99,16 @@ record ApplyRules(int version, long smallestBytes) {
     /** Whether the cluster can be a standby. */
     boolean hasStandby() {
         return version >= StoredStandby.FIRST_VERSION;
+    }
+
+    /** Whether a standby can record the members of its source. */
+    boolean hasSourceMembers() {
+        return version >= FOURTH;
+    }
+
+    /** Whether a fill keeps the row that {@code --bump-revision} has left in an etcd. */
+    boolean keepsBumpRow() {
+        return version >= FOURTH;
     }
 
     /** Whether an entry can set the grace of the quota. */

@@ -32,8 +32,11 @@ final class StandbyApplier {
     /** A replay ends after the revision with which its events reach this size. They include the values that were overwritten. */
     static final long EVENT_BYTES_MAX = 4 << 20;
 
+    private static final int PUT_POSITION_BYTES = 17;
+
     private final ApplyBatch batch;
     private final StandbyRecord.Builder record;
+    private final ApplyRules rules;
     private final Allowance allowance;
     /** Takes the calls for the observer, which must wait until the batch is visible. */
     private final Consumer<Consumer<ApplyObserver>> later;
@@ -47,10 +50,11 @@ final class StandbyApplier {
         }
     }
 
-    StandbyApplier(ApplyBatch batch, StandbyRecord record, Allowance allowance,
+    StandbyApplier(ApplyBatch batch, StandbyRecord record, ApplyRules rules, Allowance allowance,
             Consumer<Consumer<ApplyObserver>> later) {
         this.batch = batch;
         this.record = record.toBuilder();
+        this.rules = rules;
         this.allowance = allowance;
         this.later = later;
     }
@@ -90,7 +94,7 @@ final class StandbyApplier {
                     "the cluster is no standby of this source");
             require(Members.alarms(batch).isEmpty(), "the cluster has an alarm");
             require(record.getFilledTo().isEmpty() || change.hasFill() || change.hasLeases()
-                    || change.hasUsers(),
+                    || change.hasUsers() || change.hasSourceMembers(),
                     "a snapshot is filling the cluster");
         }
         switch (change.getStepCase()) {
@@ -106,6 +110,10 @@ final class StandbyApplier {
             case USERS -> {
                 copyUsers.run();
                 record.setHasCopiedUsers(true);
+            }
+            case SOURCE_MEMBERS -> {
+                require(rules.hasSourceMembers(), "a member runs an earlier release");
+                record.setSourceMembers(change.getSourceMembers());
             }
             case STEP_NOT_SET -> throw new Refusal("the request has no known step");
         }
@@ -137,13 +145,22 @@ final class StandbyApplier {
             require(ByteString.unsignedLexicographicalComparator().compare(row.getPosition(),
                     record.getFilledTo()) > 0,
                     "the rows are not in order");
-            batch.importChange(row.getPosition(), row.getKeyValue());
+            batch.importChange(position(row), row.getKeyValue());
             record.setFilledTo(row.getPosition());
         }
         if (fill.getIsLast()) {
             compact(fill.getCompactRevision());
             record.clearFilledTo();
         }
+    }
+
+    /* The store keeps a put without a key-value, but not such a deletion. */
+    private ByteString position(HistoryRow row) {
+        boolean isBump = row.getKeyValue().isEmpty()
+                && row.getPosition().size() == PUT_POSITION_BYTES;
+        return isBump && !rules.keepsBumpRow()
+                ? row.getPosition().concat(ByteString.copyFromUtf8("t"))
+                : row.getPosition();
     }
 
     private void replay(Replay replay) throws Refusal {

@@ -14,6 +14,7 @@ import io.jangada.api.internal.Fill;
 import io.jangada.api.internal.HistoryRow;
 import io.jangada.api.internal.LeaseChanges;
 import io.jangada.api.internal.Replay;
+import io.jangada.api.internal.SourceMembers;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.internal.Writes;
@@ -25,10 +26,13 @@ import io.jangada.server.error.EtcdError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The entries of a standby, on a store in memory. */
 class StandbyApplierTest {
@@ -165,6 +169,32 @@ class StandbyApplierTest {
             }
             assertThat(log.store().keys()).hasValue(30);
             assertThat(log.store().dbSizeInUseBytes()).isEqualTo(source.store().dbSizeInUseBytes());
+        }
+    }
+
+    /** Members of release 11432c9b apply the same entries in version 3. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void onlyVersion4KeepsTheRowOfABumpAndTheMembersOfTheSource(int version) throws IOException {
+        ByteString start = ByteString.fromHex("00000000000000015f0000000000000000");
+        ByteString bump = ByteString.fromHex("00000000000001005f0000000000000000");
+        List<ByteString> rows = new ArrayList<>();
+        try (AppliedLog standby = new AppliedLog(version)) {
+            for (StandbyChange.Builder step : List.of(change().setClose(0),
+                    change().setFill(Fill.newBuilder().setAfter(start)),
+                    change().setSourceMembers(SourceMembers.newBuilder().addRuns(5)),
+                    change().setFill(Fill.newBuilder().setAfter(start)
+                            .addRows(HistoryRow.newBuilder().setPosition(bump))
+                            .setIsLast(true).setCompactRevision(0x100)))) {
+                standby.accept(InternalRaftRequest.newBuilder().setStandby(step));
+            }
+            try (ReadView view = standby.store().view()) {
+                view.history((position, keyValue) -> rows.add(position));
+                assertThat(view.revision()).isEqualTo(0x100);
+            }
+            assertThat(rows).isEqualTo(version == 4 ? List.of(bump) : List.of());
+            assertThat(StoredStandby.of(standby.store()).hasSourceMembers())
+                    .isEqualTo(version == 4);
         }
     }
 

@@ -17,11 +17,13 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import java.security.SecureRandom;
 
 /** The Standby service. Thread-safe. */
 public final class StandbyService extends StandbyGrpc.StandbyImplBase {
     private final LocalMember member;
     private final AuthStore auth;
+    private final long run = new SecureRandom().nextLong();
 
     /** Serves {@code member}. */
     public StandbyService(LocalMember member, AuthStore auth) {
@@ -54,7 +56,8 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
         }
         return StandbyState.newBuilder().setRecord(StoredStandby.of(member.store()))
                 .setRevision(member.store().revision())
-                .setUsers(users).setRequestBytesMax(member.config().maxRequestBytes()).build();
+                .setRun(run).setUsers(users).setRequestBytesMax(member.config().maxRequestBytes())
+                .build();
     }
 
     @Override
