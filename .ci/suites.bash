@@ -14,7 +14,10 @@ own_files() {
   case $1 in
     tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
     program) echo etcd/cli docs/operating.md docs/troubleshooting.md ;;
-    moves) echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" ;;
+    moves)
+      echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
+        "$cli_tests"/{internal/migrate,EarlierMoveIT.java}
+      ;;
     older-upgrades)
       echo config/releases.txt verification/build-release docs/operating.md "$server/apply/ApplyRules.java" \
         "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \

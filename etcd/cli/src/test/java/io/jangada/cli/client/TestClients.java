@@ -9,7 +9,12 @@ public final class TestClients {
 
     /** A client that logs in with a password, without TLS. */
     public static EtcdClient asRoot(int port) {
-        return new EtcdClient(List.of("127.0.0.1:" + port), Connecting.plain(60_000),
-                new Credentials("root", "secret", ""));
+        return as("root", "127.0.0.1:" + port);
+    }
+
+    /** The same for any user with the password "secret". */
+    public static EtcdClient as(String user, String endpoint) {
+        return new EtcdClient(List.of(endpoint), Connecting.plain(60_000),
+                new Credentials(user, "secret", ""));
     }
 }

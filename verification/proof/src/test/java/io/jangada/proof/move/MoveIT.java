@@ -202,8 +202,7 @@ class MoveIT {
         assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms", PATIENT_DIAL).exits(1))
                 .contains("not filled yet");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
-                .contains("a snapshot is filling");
-
+                .contains("a snapshot is filling", "this one answers");
         assertThat(etcd.delete("large1", "large3").getDeleted()).isEqualTo(22);
         etcd.compact(etcd.put("during the interrupted fill", 0));
         jangada.members().getFirst().restart("--max-request-bytes=200000");
@@ -250,7 +249,11 @@ class MoveIT {
                 () -> etcd.auth().userGet(AuthUserGetRequest.newBuilder().setName("tool").build())
                         .getRolesCount() == 1
                         && etcd.auth().roleList(AuthRoleListRequest.getDefaultInstance())
-                                .getRolesList().equals(List.of("new", "root")));
+                                .getRolesList()
+                                .equals(List.of(
+                                        "jangada-follows:" + Long.toHexString(clusterId(jangada))
+                                                + ":" + jangada.endpoints(),
+                                        "new", "root")));
         if (etcd.maintenance().status(StatusRequest.getDefaultInstance()).getVersion()
                 .startsWith("3.4.")) {
             changePassword(jangada, "fourth");
@@ -352,13 +355,13 @@ class MoveIT {
         jangada.put("b", 0);
         etcd.put("b", 1);
         assertThat(sites.migrate("follow", jangada, etcd, "--dest-unguarded").exits(1))
-                .contains("at revision 3 its hash is");
+                .contains("at revision 3 the target's hash is");
         assertThat(sites.migrate("switch", jangada, etcd, PATIENT).exits(1))
-                .contains("at revision 3 its hash is");
+                .contains("at revision 3 the target's hash is");
         etcd.maintenance().alarm(AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE)
                 .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
         assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms", PATIENT_DIAL).exits(1))
-                .contains("it must be new", "the source has NOSPACE on member 7");
+                .contains("DIVERGED", "the source has NOSPACE on member 7");
     }
 
     @Test
@@ -370,7 +373,7 @@ class MoveIT {
 
         fence(first, Fences.of(clusterId(second) + 1, 1), AlarmAction.ACTIVATE);
         assertThat(sites.migrate("switch", first, second, PATIENT).exits(1))
-                .contains("not switched");
+                .contains("state: TIED ELSEWHERE");
         fence(first, Fences.of(clusterId(second) + 1, 1), AlarmAction.DEACTIVATE);
         fence(first, Fences.of(clusterId(second), 1), AlarmAction.ACTIVATE); // As a switch leaves it that is killed.
         refuses(first, "corrupt cluster");

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,12 @@ final class Calls {
     /** A failure that may pass by itself. */
     static StatusRuntimeException notYet(String reason) {
         return failure(Status.UNAVAILABLE, reason);
+    }
+
+    /** Whether the member is down, cut off or without a leader. */
+    static boolean isSilence(StatusRuntimeException failed) {
+        return Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED)
+                .contains(failed.getStatus().getCode());
     }
 
     /** Whether the server, or gRPC on either side, has refused a request for its size. */

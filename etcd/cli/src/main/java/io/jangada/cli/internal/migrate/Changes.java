@@ -39,7 +39,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     static final int MEMORY_BYTES_MAX = 2 << 20;
     static final long SPOOL_BYTES_MAX = 4L << 30;
     /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
-    private static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
+    static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
             Integer.MAX_VALUE);
 
     private final String side;

@@ -4,12 +4,9 @@ package io.jangada.cli.internal.migrate;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.api.etcd.AuthGrpc;
-import io.jangada.api.etcd.AuthUserListRequest;
 import io.jangada.cli.internal.migrate.Changes.Revision;
 import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
-import io.jangada.server.apply.internal.Fences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,36 +27,48 @@ final class Check {
 
     /** Prints one line for each subject, and returns whether the move can begin. */
     boolean run(Duration sample) {
-        look("access", () -> {
+        examine("access", () -> {
             for (Side side : List.of(move.source(), move.target())) {
                 side.connect();
-                AuthGrpc.newBlockingStub(side.channel())
-                        .userList(AuthUserListRequest.getDefaultInstance());
+                side.userNames();
+                side.client().endpoints().stream()
+                        .filter(one -> !side.answeringEndpoints().contains(one))
+                        .forEach(one -> say("warning", "access",
+                                "no voter of the " + side.name() + " answers at " + one));
             }
             ok("access", "both clusters answer, and grant the rights of the role root");
         });
         if (!hasProblems) {
-            look("version", () -> {
+            examine("version", () -> {
                 move.checkPrograms();
-                ok("version", "from " + program(move.source()) + " to " + program(move.target()));
+                ok("version", "from " + move.source().product() + " to " + move.target().product());
             });
         }
         if (!hasProblems) {
-            look("history", () -> {
-                move.checkHistories(move.newTarget());
-                ok("history", "the target is at revision " + move.target().revision() + " of "
-                        + move.source().revision());
-            });
-            look("size", this::size);
-            look("alarms", this::alarms);
-            look("users", this::users);
-            look("rate", () -> rate(sample));
+            move.histories().beThorough();
+            examine("history", () -> examineAll(Look.again(move).proved(), sample));
         }
         return !hasProblems;
     }
 
-    private static String program(Side side) {
-        return side.isJangada() ? "Jangada" : "etcd " + side.status().getVersion();
+    private void examineAll(Look look, Duration sample) {
+        boolean mayFollow = look.state().ofFollow == Action.FOLLOW;
+        ok("source", Look.describe(move.source(), look.ofSource()));
+        ok("target", Look.describe(move.target(), look.ofTarget()));
+        say(mayFollow ? "ok" : "problem", "state",
+                look.state().words() + ". " + look.state().meaning);
+        if (mayFollow) {
+            ok("history", "the target is at revision " + look.target().revision() + " of "
+                    + look.source().revision());
+        } else {
+            say("problem", look.state() == State.OWN_USERS ? "users" : "history", look.reason());
+        }
+        examine("size", this::size);
+        alarms(look);
+        if (mayFollow) {
+            examine("users", () -> users(look));
+            examine("rate", () -> rate(sample));
+        }
     }
 
     private void size() {
@@ -79,23 +88,22 @@ final class Check {
                         + GoText.size(freeBytes) + " free");
     }
 
-    private void alarms() {
+    private void alarms(Look look) {
         List<String> found = new ArrayList<>();
-        for (Side side : List.of(move.source(), move.target())) {
-            side.alarms().stream()
-                    .filter(alarm -> !Fences.leadsTo(move.source().clusterId(), alarm))
-                    .forEach(alarm -> found.add(
-                            "the " + side.name()
-                                    + (Fences.isFence(alarm)
-                                            ? " is closed by a switch"
-                                            : " has " + alarm.getAlarm() + " on member "
-                                                    + GoText.id(alarm.getMemberID()))));
+        if (look.source().isFenced()) {
+            found.add("the source is closed by a switch");
         }
+        look.source().otherAlarms().forEach(alarm -> found.add("the source " + alarm));
+        look.target().otherAlarms().forEach(alarm -> found.add("the target " + alarm));
         say(found.isEmpty() ? "ok" : "problem", "alarms",
                 found.isEmpty() ? "none" : String.join("; ", found));
     }
 
-    private void users() {
+    private void users(Look look) {
+        if (look.state() == State.READY && !move.target().userNames().isEmpty()) {
+            say("warning", "users",
+                    "the users of the target get the passwords and the rights that they have at the source");
+        }
         if (move.isUnguarded()) {
             say("warning", "users", Move.UNGUARDED);
         } else if (!move.target().isJangada()) {
@@ -135,7 +143,7 @@ final class Check {
                         + Math.round(taken) + " in a trial");
     }
 
-    private void look(String subject, Runnable check) {
+    private void examine(String subject, Runnable check) {
         try {
             check.run();
         } catch (StatusRuntimeException failed) {

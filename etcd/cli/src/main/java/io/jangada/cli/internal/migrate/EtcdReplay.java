@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.migrate;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.Compare.CompareResult;
 import io.jangada.api.etcd.Compare.CompareTarget;
@@ -26,23 +25,30 @@ record EtcdReplay(TxnRequest txn, int count) {
     static final int COUNT_MAX = 8;
     /** Each copy takes room in etcd's log, which is also in its memory. A larger revision goes alone. */
     private static final int BYTES_MAX = 8 << 10;
-    /** etcd allows 128 operations on each path through nested transactions. */
-    private static final int NESTED_OPS_MAX = 64;
+    /** The comparisons by which a step is found missing. */
+    private static final int COMPARE_COUNT = 2;
 
     /** The transaction for as many of the first {@code steps} as fit. */
     static EtcdReplay of(List<Step> steps) {
         int count = count(steps);
-        TxnRequest txn = ifMissing(steps.get(count - 1)).build();
+        TxnRequest txn = ifMissing(steps.get(count - 1), EtcdOps.WIDE).build();
         for (Step step : steps.subList(0, count - 1).reversed()) {
-            txn = ifMissing(step).addFailure(RequestOp.newBuilder().setRequestTxn(txn)).build();
+            txn = ifMissing(step, EtcdOps.WIDE)
+                    .addFailure(RequestOp.newBuilder().setRequestTxn(txn)).build();
         }
         return new EtcdReplay(txn, count);
+    }
+
+    /** The transaction for one step, in case etcd allows too few operations for that of {@link #of}. */
+    static EtcdReplay narrow(Step step) {
+        return new EtcdReplay(ifMissing(step, EtcdOps.NARROW).build(), 1);
     }
 
     /* If a later step deleted the key that a step creates, that step would look missing again. */
     private static int count(List<Step> steps) {
         Set<ByteString> created = new HashSet<>();
         long bytes = 0;
+        int path = 0;
         int count = 0;
         for (Step step : steps.subList(0, Math.min(steps.size(), COUNT_MAX))) {
             List<Event> events = step.revision().events();
@@ -50,7 +56,8 @@ record EtcdReplay(TxnRequest txn, int count) {
                 created.add(events.getFirst().getKv().getKey());
             }
             bytes += step.revision().bytes();
-            if (bytes > BYTES_MAX || events.size() > NESTED_OPS_MAX
+            path += Math.max(COMPARE_COUNT, events.size());
+            if (bytes > BYTES_MAX || path >= EtcdOps.PATH_MAX
                     || events.stream().anyMatch(event -> !Step.isPut(event)
                             && created.contains(event.getKv().getKey()))) {
                 break;
@@ -61,7 +68,7 @@ record EtcdReplay(TxnRequest txn, int count) {
     }
 
     /* A step is missing if its first key is still as it was before. */
-    private static TxnRequest.Builder ifMissing(Step step) {
+    private static TxnRequest.Builder ifMissing(Step step, int width) {
         KeyValue first = step.revision().events().getFirst().getKv();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         txn.addCompareBuilder().setKey(first.getKey()).setTarget(CompareTarget.MOD)
@@ -69,13 +76,7 @@ record EtcdReplay(TxnRequest txn, int count) {
         txn.addCompareBuilder().setKey(first.getKey()).setTarget(CompareTarget.VERSION)
                 .setResult(first.getVersion() == 1 ? CompareResult.EQUAL : CompareResult.GREATER)
                 .setVersion(0);
-        List<RequestOp> ops = step.writes().getOpsList();
-        if (ops.size() <= NESTED_OPS_MAX) {
-            return txn.addAllSuccess(ops);
-        }
-        Lists.partition(ops, NESTED_OPS_MAX).forEach(
-                part -> txn.addSuccessBuilder().getRequestTxnBuilder().addAllSuccess(part));
-        return txn;
+        return txn.addAllSuccess(EtcdOps.nested(EtcdOps.of(step.writes().getOpsList()), width));
     }
 
     /** The index of the step that one copy has applied; empty if it found none missing. */

@@ -3,7 +3,7 @@ package io.jangada.cli.internal.migrate;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.jangada.api.etcd.AlarmMember;
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.KVGrpc;
@@ -11,14 +11,17 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
+import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.cli.print.CommandFailure;
+import io.jangada.server.apply.internal.Fences;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,78 +29,72 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * An unchanged etcd as the target. It must have a beginning of the source's history: it was the source before, or was restored from a
- * snapshot. It cannot be a standby, so its roles lose their right to write, and {@link Renewals} keeps its leases.
+ * snapshot. It cannot be a standby, so {@link EtcdGuard} keeps writers out, and {@link Renewals} keeps its leases.
  */
 final class EtcdTarget implements Target {
-    private static final int SAMPLE_KEYS = 100;
 
     private final Move move;
     private final Side side;
+    private long skippedCompaction;
 
     EtcdTarget(Move move) {
         this.move = move;
         side = move.target();
     }
 
-    /* Hashes need equal compactions, but nothing may change a cluster that the operator has named by mistake. */
     @Override
-    public void check() {
-        long revision = side.revision();
-        if (revision < move.source().compactRevision()) {
-            fill(Calls.text(Changes.compacted("source", revision)));
+    public void begin(Standing standing) {
+        if (!standing.follows()) {
+            EtcdGuard.mark(side, move.source());
         }
-        RangeRequest.Builder sample = RangeRequest.newBuilder().setKey(Side.ZERO)
-                .setRangeEnd(Side.ZERO).setKeysOnly(true)
-                .setLimit(SAMPLE_KEYS).setRevision(revision);
-        if (!keys(side.range(sample)).equals(keys(move.source().range(sample)))) {
-            throw move.diverged("it has other keys at revision " + revision);
-        }
-    }
-
-    /* Only some versions name the lease of a key if they leave out its value. */
-    private static RangeResponse keys(RangeResponse answer) {
-        RangeResponse.Builder keys = answer.toBuilder().clearHeader();
-        keys.getKvsBuilderList().forEach(KeyValue.Builder::clearLease);
-        return keys.build();
-    }
-
-    @Override
-    public void begin() {
-        List<AlarmMember> fences = side.fencesTo(move.source());
         if (!hasUsers()) {
             copyUsers();
         }
-        if (!fences.isEmpty()) {
-            Renewals.revive(side);
-            requireUndecided();
-            fences.forEach(fence -> side.alarm(AlarmAction.DEACTIVATE, fence));
+        if (standing.isFenced()) {
+            if (!Renewals.revive(side)) {
+                throw Calls.notYet("leases of the target have run out: restart its leader");
+            }
+            requireFollowing();
+            Access.unfence(side, standing.fences());
         }
     }
 
     /* Call this between a look at the target and a write that depends on it: after a switch, what differs is the work of clients. */
-    private void requireUndecided() {
-        if (move.isSwitched()) {
-            throw Calls.notYet("the clusters have switched");
+    private void requireFollowing() {
+        if (!move.isFollowing()) {
+            throw Calls.notYet("the target no longer follows");
         }
     }
 
+    /* The fence keeps clients from writing to old data, and keeps the leases for the next try. */
     @Override
     public void fill(String reason) {
-        throw CommandFailure.error(reason
-                + ": restore the target from a new snapshot of the source, and follow again");
+        requireFollowing();
+        side.alarm(AlarmAction.ACTIVATE, Fences.of(move.source().clusterId(), 0));
+        throw CommandFailure.error(reason + ". " + Look.again(move).told()
+                .spelledOut("The target stays closed. You can keep its data"
+                        + " directory, restore a snapshot of the source into a new one, and run `follow`."));
     }
 
     @Override
     public int replay(List<Step> steps) {
-        long lease = steps.getFirst().writes().getRevokedLease();
-        if (lease != 0) {
-            requireRevision(steps.getFirst(), Calls.await(revoke(lease)).getHeader());
+        Step first = steps.getFirst();
+        if (first.writes().getRevokedLease() != 0) {
+            requireRevision(first,
+                    Calls.await(revoke(first.writes().getRevokedLease())).getHeader());
             return 1;
         }
-        EtcdReplay replay = EtcdReplay.of(steps);
+        return withinLimits(() -> replay(EtcdReplay.of(steps), steps))
+                .or(() -> withinLimits(() -> replay(EtcdReplay.narrow(first), steps)))
+                .orElseGet(() -> replayInFewestBytes(first.revision()));
+    }
+
+    private int replay(EtcdReplay replay, List<Step> steps) {
         for (TxnResponse answer : send(replay)) {
             int index = EtcdReplay.applied(answer).orElseThrow(() -> Calls.failure(Status.ABORTED,
                     "the target's keys do not fit the revisions from "
@@ -105,6 +102,68 @@ final class EtcdTarget implements Target {
             requireRevision(steps.get(index), answer.getHeader());
         }
         return replay.count();
+    }
+
+    /* The client's request may have had no room left for a comparison. */
+    private int replayInFewestBytes(Changes.Revision revision) {
+        Step step = Step.ofLarge(revision, side);
+        if (step.writes().getRevokedLease() != 0) {
+            return replay(List.of(step));
+        }
+        Set<ByteString> kept = revision.events().stream().map(Event::getKv)
+                .filter(one -> one.getVersion() > 1).map(KeyValue::getKey)
+                .collect(Collectors.toSet());
+        List<RequestOp> ops = EtcdOps.of(step.writes().getOpsList().stream()
+                .map(op -> kept.contains(op.getRequestPut().getKey())
+                        ? withoutUnchangedParts(op)
+                        : op)
+                .toList());
+        for (int width : List.of(Integer.MAX_VALUE, EtcdOps.WIDE, EtcdOps.NARROW)) {
+            Optional<ResponseHeader> answer = withinLimits(() -> write(EtcdOps.nested(ops, width)));
+            if (answer.isPresent()) {
+                requireRevision(step, answer.get());
+                return 1;
+            }
+        }
+        throw new NeedsSnapshot("etcd refuses revision " + revision.number() + ", which needs "
+                + ops.size() + " operations and "
+                + EtcdOps.txn(ops).getSerializedSize()
+                + " bytes: raise etcd's --max-txn-ops, or --max-request-bytes of etcd and of this"
+                + " command, and follow again");
+    }
+
+    private RequestOp withoutUnchangedParts(RequestOp op) {
+        PutRequest.Builder put = op.getRequestPut().toBuilder();
+        for (KeyValue old : side.range(RangeRequest.newBuilder().setKey(put.getKey()))
+                .getKvsList()) {
+            if (!old.getValue().isEmpty() && old.getValue().equals(put.getValue())) {
+                put.clearValue().setIgnoreValue(true);
+            }
+            if (old.getLease() != 0 && old.getLease() == put.getLease()) {
+                put.clearLease().setIgnoreLease(true);
+            }
+        }
+        return RequestOp.newBuilder().setRequestPut(put).build();
+    }
+
+    private ResponseHeader write(List<RequestOp> ops) {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(side.channel());
+        return ops.size() == 1 && ops.getFirst().hasRequestPut()
+                ? kv.put(ops.getFirst().getRequestPut()).getHeader()
+                : kv.txn(EtcdOps.txn(ops)).getHeader();
+    }
+
+    /* Empty if etcd refuses the request before its log. It does not tell its limits. */
+    private static <A> Optional<A> withinLimits(Supplier<A> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (StatusRuntimeException refused) {
+            if (!Calls.isTooLarge(refused) && !String.valueOf(refused.getStatus().getDescription())
+                    .endsWith("in txn request")) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
     }
 
     private List<TxnResponse> send(EtcdReplay replay) {
@@ -117,9 +176,41 @@ final class EtcdTarget implements Target {
 
     private void requireRevision(Step step, ResponseHeader answer) {
         if (answer.getRevision() != step.revision().number()) {
-            throw move.diverged("revision " + step.revision().number() + " became its revision "
-                    + answer.getRevision()
-                    + ", so a client has written to it, or it has ended a lease");
+            throw new Diverged(
+                    "revision " + step.revision().number() + " became the target's revision "
+                            + answer.getRevision()
+                            + ", so a client has written to it, or it has ended a lease");
+        }
+    }
+
+    /*
+     * If a revision deletes a key and puts it again, a compaction at that revision makes etcd drop the put, and stop at the next read of
+     * the key (etcd 3.7.1: keyIndex.doCompact).
+     */
+    @Override
+    public boolean canCompact(long revision) {
+        if (revision != skippedCompaction && mayPutADeletedKey(revision)) {
+            skippedCompaction = revision;
+            move.progress().say("etcd could lose a key by a compaction at revision " + revision
+                    + ", so the target waits for the next one");
+        }
+        return revision != skippedCompaction;
+    }
+
+    private boolean mayPutADeletedKey(long revision) {
+        try (Changes changes = Changes.watch(move.source(), revision - 1, move.tempDir())) {
+            List<Changes.Revision> found = changes.after(revision - 1, 1,
+                    Calls.deadline(Duration.ofMillis(side.client().requestTimeoutMillis())));
+            return found.isEmpty() || found.getFirst().events().stream().map(Event::getKv)
+                    .filter(one -> one.getVersion() == 1)
+                    .map(one -> RangeRequest.newBuilder().setKey(one.getKey())
+                            .setRevision(revision - 1).setCountOnly(true))
+                    // This fails if another command has just compacted the target.
+                    .flatMap(before -> Calls
+                            .unless(Status.Code.OUT_OF_RANGE, () -> side.range(before)).stream())
+                    .anyMatch(before -> before.getCount() > 0);
+        } catch (NeedsSnapshot ignored) {
+            return true; // The source has compacted again.
         }
     }
 
@@ -133,8 +224,8 @@ final class EtcdTarget implements Target {
     @Override
     public void changeLeases(Map<Long, Long> granted, Set<Long> ended) {
         LeaseGrpc.LeaseFutureStub leases = LeaseGrpc.newFutureStub(side.channel());
-        if (!granted.isEmpty() || !ended.isEmpty()) {
-            requireUndecided();
+        if ((!granted.isEmpty() || !ended.isEmpty()) && move.source().followed() != 0) {
+            throw Calls.notYet("the clusters have switched");
         }
         List<Long> empty = new ArrayList<>();
         Calls.forEach(ended,
@@ -156,15 +247,17 @@ final class EtcdTarget implements Target {
 
     @Override
     public boolean hasUsers() {
+        Users all = move.sourceUsers().all();
         return new EtcdUsers(side, presentUsers(),
-                EtcdUsers.readOnly(move.sourceUsers().all())).areEqual();
+                EtcdGuard.isMarked(side) ? EtcdGuard.withTwins(all) : EtcdGuard.withoutWrites(all))
+                .areEqual();
     }
 
     @Override
     public void copyUsers() {
         Users present = presentUsers();
-        Users wanted = EtcdUsers.readOnly(move.sourceUsers().all());
-        requireUndecided();
+        Users wanted = EtcdGuard.withTwins(move.sourceUsers().all());
+        requireFollowing();
         new EtcdUsers(side, present, wanted).change();
         move.targetUsers().remember(
                 wanted.toBuilder().setRevision(move.targetUsers().stamp().getRevision()).build());
@@ -187,15 +280,10 @@ final class EtcdTarget implements Target {
                 }
             }
         }
-        if (others.size() + 1 < side.endpointCount()) {
+        if (others.size() + 1 < side.client().endpoints().size()) {
             throw Calls.notYet("all endpoints of etcd 3.4 must answer, to compare its passwords");
         }
         return present;
-    }
-
-    @Override
-    public void admitWriters() {
-        EtcdUsers.grantWrites(side, move.sourceUsers().all());
     }
 
     /* No key is older than revision 0, so these transactions go through the log and write nothing. */

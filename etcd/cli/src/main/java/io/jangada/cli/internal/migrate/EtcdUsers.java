@@ -10,7 +10,6 @@ import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
 import io.jangada.api.etcd.AuthDisableRequest;
 import io.jangada.api.etcd.AuthEnableRequest;
-import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthGrpc.AuthBlockingStub;
 import io.jangada.api.etcd.AuthRoleAddRequest;
 import io.jangada.api.etcd.AuthRoleDeleteRequest;
@@ -22,25 +21,25 @@ import io.jangada.api.etcd.AuthUserDeleteRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthUserRevokeRoleRequest;
 import io.jangada.api.internal.Users;
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.GoText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that turn the users and roles of an etcd into the wanted ones. */
 final class EtcdUsers {
     private final Side side;
-    private final List<Consumer<AuthBlockingStub>> calls = new ArrayList<>();
+    private final List<Function<AuthBlockingStub, ?>> calls = new ArrayList<>();
 
-    /** @throws CommandFailure if etcd 3.4 would need a new password: it takes no hashes */
+    /** @throws NeedsSnapshot if etcd 3.4 would need a new password: it takes no hashes */
     EtcdUsers(Side side, Users present, Users wanted) {
         this.side = side;
         if (present.getEnabled() && !wanted.getEnabled()) {
@@ -53,24 +52,13 @@ final class EtcdUsers {
                 Maps.uniqueIndex(present.getUsersList(), User::getName));
         wanted.getUsersList().forEach(user -> plan(users.remove(user.getName()), user));
         users.keySet().forEach(this::deleteUser);
-        roles.keySet().forEach(name -> calls.add(auth -> auth
-                .roleDelete(AuthRoleDeleteRequest.newBuilder().setRoleBytes(name).build())));
+        roles.keySet().stream().filter(name -> !EtcdGuard.isMark(name.toStringUtf8()))
+                .forEach(name -> calls.add(auth -> auth
+                        .roleDelete(
+                                AuthRoleDeleteRequest.newBuilder().setRoleBytes(name).build())));
         if (wanted.getEnabled() && !present.getEnabled()) {
             calls.add(auth -> auth.authEnable(AuthEnableRequest.getDefaultInstance()));
         }
-    }
-
-    /** {@code all}, with roles that cannot write. Nothing limits the role root. */
-    static Users readOnly(Users all) {
-        Users.Builder limited = all.toBuilder();
-        for (Role.Builder role : limited.getRolesBuilderList()) {
-            List<Permission> reads = role.getKeyPermissionList().stream()
-                    .filter(one -> one.getPermType() == Permission.Type.READ
-                            || one.getPermType() == Permission.Type.READWRITE)
-                    .map(one -> one.toBuilder().setPermType(Permission.Type.READ).build()).toList();
-            role.clearKeyPermission().addAllKeyPermission(reads);
-        }
-        return limited.build();
     }
 
     /** Whether {@code present} has the hashes of all passwords in {@code wanted}. */
@@ -81,31 +69,22 @@ final class EtcdUsers {
                 user -> user.getOptions().getNoPassword() || hashes.contains(user.getPassword()));
     }
 
-    /** Gives the roles back what {@link #readOnly} has taken. */
-    static void grantWrites(Side side, Users all) {
-        for (Role role : all.getRolesList()) {
-            role.getKeyPermissionList().stream()
-                    .filter(one -> one.getPermType() != Permission.Type.READ)
-                    .forEach(one -> call(side, grant(role, one)));
-        }
-    }
-
     boolean areEqual() {
         return calls.isEmpty();
     }
 
     void change() {
         calls.forEach(call -> call(side, call));
-        side.connect();
+        side.logIn();
     }
 
-    /* The call before may have ended the token. */
-    private static void call(Side side, Consumer<AuthBlockingStub> call) {
+    /** Makes a call, although the one before may have ended the token. */
+    static <A> A call(Side side, Function<AuthBlockingStub, A> call) {
         try {
-            call.accept(AuthGrpc.newBlockingStub(side.channel()));
+            return call.apply(side.auth());
         } catch (StatusRuntimeException ignored) {
-            side.connect();
-            call.accept(AuthGrpc.newBlockingStub(side.channel()));
+            side.logIn();
+            return call.apply(side.auth());
         }
     }
 
@@ -115,19 +94,32 @@ final class EtcdUsers {
             calls.add(auth -> auth.roleAdd(
                     AuthRoleAddRequest.newBuilder().setNameBytes(wanted.getName()).build()));
         }
-        Set<Permission> has = present == null
-                ? Set.of()
-                : Set.copyOf(present.getKeyPermissionList());
-        Set<Permission> needs = Set.copyOf(wanted.getKeyPermissionList());
-        if (!has.equals(needs)) {
-            Sets.difference(has, needs).stream()
-                    .map(one -> AuthRoleRevokePermissionRequest.newBuilder()
-                            .setRoleBytes(wanted.getName())
-                            .setKey(one.getKey()).setRangeEnd(one.getRangeEnd()).build())
-                    .distinct()
-                    .forEach(request -> calls.add(auth -> auth.roleRevokePermission(request)));
-            wanted.getKeyPermissionList().forEach(one -> calls.add(grant(wanted, one)));
-        }
+        Map<Permission, Permission> has = present == null ? Map.of() : byRange(present);
+        Map<Permission, Permission> needs = byRange(wanted);
+        has.forEach((range, one) -> {
+            if (!one.equals(needs.get(range))) {
+                calls.add(auth -> auth.roleRevokePermission(
+                        AuthRoleRevokePermissionRequest.newBuilder().setRoleBytes(wanted.getName())
+                                .setKey(one.getKey()).setRangeEnd(one.getRangeEnd()).build()));
+            }
+        });
+        needs.forEach((range, one) -> {
+            if (!one.equals(has.get(range))) {
+                calls.add(grant(wanted, one));
+            }
+        });
+    }
+
+    /* For each range, one permission with all the access that the role has there. */
+    private static Map<Permission, Permission> byRange(Role role) {
+        return role.getKeyPermissionList().stream()
+                .filter(one -> one.getPermType() != Permission.Type.UNRECOGNIZED)
+                .collect(Collectors.toMap(one -> one.toBuilder().clearPermType().build(),
+                        one -> one,
+                        (one, other) -> one.equals(other)
+                                ? one
+                                : one.toBuilder().setPermType(Permission.Type.READWRITE).build(),
+                        LinkedHashMap::new));
     }
 
     private void plan(@Nullable User present, User wanted) {
@@ -159,9 +151,8 @@ final class EtcdUsers {
 
     private void setPassword(User user) {
         if (side.isEtcd34()) {
-            throw CommandFailure.error("etcd 3.4 cannot take the new password of user "
-                    + GoText.quoted(user.getName())
-                    + ": restore the target from a new snapshot of the source, and follow again");
+            throw new NeedsSnapshot("etcd 3.4 cannot take the new password of user "
+                    + GoText.quoted(user.getName()));
         }
         calls.add(auth -> auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
                 .setNameBytes(user.getName())
@@ -175,7 +166,7 @@ final class EtcdUsers {
                 .userDelete(AuthUserDeleteRequest.newBuilder().setNameBytes(name).build()));
     }
 
-    private static Consumer<AuthBlockingStub> grant(Role role, Permission permission) {
+    private static Function<AuthBlockingStub, ?> grant(Role role, Permission permission) {
         return auth -> auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setNameBytes(role.getName()).setPerm(permission).build());
     }

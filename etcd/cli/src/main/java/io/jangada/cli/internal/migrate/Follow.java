@@ -2,18 +2,19 @@
 package io.jangada.cli.internal.migrate;
 
 import io.grpc.Deadline;
-import io.jangada.api.internal.StandbyRecord;
 import io.jangada.cli.internal.migrate.Changes.Revision;
 import io.jangada.cli.print.CommandFailure;
+import io.jangada.server.apply.internal.Fences;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the target current until a switch opens it. After each failure it connects again, and goes on at the target's revision. */
+/** Keeps the target current until a switch opens it. After each failure it looks again, and goes on at the target's revision. */
 final class Follow {
     /** How often the command looks for what no watch shows: leases, users, compactions and a switch. */
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration ROUND = Duration.ofSeconds(1);
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final int REVISIONS_MAX = 2_000;
 
@@ -21,8 +22,16 @@ final class Follow {
     private final Duration hashInterval;
     private final boolean mayBeUnguarded;
     private final Retries retries;
-    private final Thread renewals;
-    private boolean hasBegun;
+    private final Renewals renewals;
+    private final Thread renewer;
+
+    /* The runs of the target when it last followed, and those of the source when the watch began. */
+    private Set<Long> followingRuns = Set.of();
+    private Set<Long> watchedRuns = Set.of();
+
+    /** The revision of an etcd target at the last look, if the source did not answer; otherwise 0. */
+    private long revisionAlone;
+
     private long revision;
     private Deadline nextHashes = Calls.deadline(Duration.ZERO);
     private @Nullable Hashes hashes;
@@ -35,57 +44,81 @@ final class Follow {
         this.hashInterval = hashInterval;
         this.mayBeUnguarded = mayBeUnguarded;
         retries = new Retries(move.progress()::say);
-        renewals = Thread.ofPlatform().daemon().name("renewals")
-                .unstarted(new Renewals(move.target().copy()));
+        renewals = new Renewals(move.target().copy());
+        renewer = Thread.ofPlatform().daemon().name("renewals").unstarted(renewals);
     }
 
     void run() {
         try {
-            retries.run(FOR_EVER, this::connectAndFollow);
+            retries.run(FOR_EVER, () -> {
+                for (Optional<Look> next = look(); next.isPresent(); next = look()) {
+                    follow(next.get());
+                }
+            });
             move.progress().say("a switch has opened the target: there is nothing more to follow");
         } finally {
-            renewals.interrupt();
+            renewer.interrupt();
             Optional.ofNullable(changes).ifPresent(Changes::close);
         }
     }
 
-    private void connectAndFollow() {
-        move.target().connect();
-        if (!move.target().isJangada() && !renewals.isAlive()) {
-            renewals.start();
+    /* Returns a state in which the target may follow; empty if the work is done. */
+    private Optional<Look> look() {
+        renewals.isAboutToFollow(false);
+        Look look = Look.connect(move);
+        if (look.ofTarget().filter(target -> !target.isJangada()).isPresent()) {
+            keepLeases(look);
         }
-        if (hasBegun && isOpened()) { // The source may be stopped by now.
-            return;
+        boolean hasOpened = look.ofTarget().filter(Standing::isOpen).isPresent()
+                && move.target().hasRunSince(followingRuns);
+        if (hasOpened && look.ofSource().filter(Standing::isOpen).isEmpty()) {
+            look.told(); // The source may be stopped by now, and a hash would hold up the target's first clients.
+            return Optional.empty();
         }
-        move.source().connect();
-        move.checkPrograms();
-        if (move.isSwitched()) {
-            return;
+        if (hasOpened && look.state() == State.READY) {
+            throw new Diverged("somebody has opened the target without the source");
         }
-        Target target = move.newTarget();
-        try {
-            move.checkHistories(target);
-        } catch (CommandFailure refused) {
-            throw move.isSwitched() ? Calls.notYet("the clusters have just switched") : refused;
+        look = (look.state().ofFollow == Action.WAIT ? look : look.proved()).told();
+        Action action = look.state().ofFollow;
+        if (action != Action.FOLLOW && action != Action.NOTHING) {
+            throw look.obstacle(action);
         }
+        return Optional.of(look).filter(ignored -> action == Action.FOLLOW);
+    }
+
+    private void keepLeases(Look look) {
+        boolean isAlone = look.state() == State.SOURCE_SILENT && look.target().follows();
+        if (isAlone && revisionAlone != 0 && look.target().revision() > revisionAlone) {
+            throw look.as(look.state(),
+                    "clients write to the target, so this command keeps its leases no longer")
+                    .told().obstacle(Action.REFUSE);
+        }
+        revisionAlone = isAlone ? look.target().revision() : 0;
+        renewals.isAboutToFollow(look.state() == State.READY
+                && look.target().revision() <= look.source().revision());
+        if (!renewer.isAlive()) {
+            renewer.start();
+        }
+    }
+
+    /* Returns once the target no longer follows. */
+    private void follow(Look look) {
         requireGuard();
-        while (true) {
+        revision = move.histories().equalRevision();
+        Target target = move.newTarget();
+        for (boolean hasBegun = false;; hasBegun = true) {
             try {
-                target.begin();
-                hasBegun = true;
-                follow(target);
+                if (!hasBegun) {
+                    target.begin(look.target());
+                }
+                followingRuns = move.target().runs();
+                renewals.isAboutToFollow(false);
+                replayAll(target);
                 return;
             } catch (NeedsSnapshot gap) {
                 fill(target, Calls.text(gap));
             }
         }
-    }
-
-    private boolean isOpened() {
-        StandbyRecord record = move.target().isJangada()
-                ? move.target().standby().getRecord()
-                : StandbyRecord.getDefaultInstance();
-        return record.getSource() == 0 && record.getAttempt() > 0;
     }
 
     private void requireGuard() {
@@ -98,24 +131,27 @@ final class Follow {
     private void fill(Target target, String reason) {
         watchAfter(move.source().revision());
         target.fill(reason);
+        revision = move.target().revision();
+        move.histories().areEqualUpTo(revision);
         nextHashes = Calls.deadline(Duration.ZERO);
     }
 
     private Changes watchAfter(long first) {
         Optional.ofNullable(changes).ifPresent(Changes::close);
         changes = Changes.watch(move.source(), first, move.tempDir());
+        watchedRuns = move.source().runs();
         return changes;
     }
 
-    private void follow(Target target) {
+    private void replayAll(Target target) {
         hashes = null;
-        revision = move.target().revision();
-        Changes next = changes != null && changes.continues(revision) ? changes : watchAgain();
+        Changes next = changes != null && changes.continues(revision)
+                && move.source().hasRunSince(watchedRuns) ? changes : watchAgain();
         move.progress().say("following from revision " + revision);
         Leases leases = new Leases(move, target);
-        while (!isOpened() && !move.isSwitched()) {
-            look(target, leases);
-            for (Deadline end = Calls.deadline(LOOK_INTERVAL); !end.isExpired();) {
+        while (move.isFollowing()) {
+            copyRest(target, leases);
+            for (Deadline end = Calls.deadline(ROUND); !end.isExpired();) {
                 replay(next.after(revision, REVISIONS_MAX, end), target, leases);
             }
             retries.progressed();
@@ -136,6 +172,7 @@ final class Follow {
 
     private void replay(List<Revision> revisions, Target target, Leases leases) {
         for (List<Revision> rest = revisions; !rest.isEmpty();) {
+            requireRevision();
             List<Step> steps = Step.isLarge(rest.getFirst())
                     ? List.of(Step.ofLarge(rest.getFirst(), move.target()))
                     : rest.stream().takeWhile(one -> !Step.isLarge(one)).map(Step::of).toList();
@@ -145,11 +182,21 @@ final class Follow {
             }
             leases.revoked(steps.getFirst().writes().getRevokedLease());
             revision += steps.size();
+            move.histories().areEqualUpTo(revision);
             rest = rest.subList(steps.size(), rest.size());
         }
     }
 
-    private void look(Target target, Leases leases) {
+    /* An etcd cannot refuse all other writers. */
+    private void requireRevision() {
+        if (!move.target().isJangada() && move.target().revision() != revision) {
+            throw Calls
+                    .notYet("somebody else has written to the target after revision " + revision);
+        }
+    }
+
+    private void copyRest(Target target, Leases leases) {
+        requireRevision();
         if (!target.hasUsers()) {
             requireGuard();
             target.copyUsers();
@@ -158,15 +205,18 @@ final class Follow {
         leases.copy();
         move.copyCompaction(target, revision);
         if (hashes != null && hashes.isDone()) {
-            nextHashes = hashes.areEqual() ? Calls.deadline(hashInterval) : nextHashes;
+            if (hashes.areEqual()) {
+                move.progress().say(Hashes.equalAt(hashes.revision()));
+                nextHashes = Calls.deadline(hashInterval);
+            }
             hashes = null;
         } else if (hashes == null && nextHashes.isExpired()) {
-            hashes = Hashes.begin(move, revision).orElse(null);
+            hashes = Hashes.begin(move.source(), move.target(), revision).orElse(null);
         }
         move.progress()
                 .sometimes(() -> "the target is at revision " + revision + ", "
                         + (move.source().revision() - revision) + " behind"
-                        + (move.source().fencesTo(move.target()).isEmpty()
+                        + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
                                 : "; a switch has stopped the writes of the source"));
     }

@@ -4,14 +4,14 @@ package io.jangada.cli.internal.migrate;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.internal.LeaseChanges;
 import io.jangada.api.internal.Replay;
+import io.jangada.api.internal.SourceMembers;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
 import io.jangada.server.backup.internal.SnapshotContent;
 import java.util.List;
 import java.util.Map;
@@ -39,29 +39,17 @@ final class JangadaTarget implements Target {
     }
 
     @Override
-    public void check() {
-        long followed = side.followed();
-        if (!side.fencesTo(move.source()).isEmpty()) {
-            throw CommandFailure
-                    .error("a switch in the other direction is not finished: run it again");
+    public void begin(Standing standing) {
+        if (!standing.follows()) {
+            side.change(change().setClose(standing.record().getAttempt()));
         }
-        if (followed == 0 && side.revision() > 1) {
-            throw CommandFailure.error("the target is at revision " + side.revision()
-                    + ": it must be new, or a standby of this source");
-        }
-        if (followed != 0 && followed != move.source().clusterId()) {
-            throw CommandFailure.error("the target is a standby of cluster " + GoText.id(followed)
-                    + ", but the source is "
-                    + GoText.id(move.source().clusterId()));
-        }
-    }
-
-    @Override
-    public void begin() {
+        SourceMembers members = SourceMembers.newBuilder()
+                .addAllEndpoints(move.source().client().endpoints())
+                .addAllRuns(move.source().runs()).build();
+        // A cluster with members of release 11432c9b refuses this.
+        Calls.unless(Status.Code.FAILED_PRECONDITION,
+                () -> side.change(change().setSourceMembers(members)));
         StandbyState state = side.standby();
-        if (state.getRecord().getSource() == 0) {
-            side.change(change().setClose(state.getRecord().getAttempt()));
-        }
         if (!state.getRecord().getFilledTo().isEmpty()) {
             throw new NeedsSnapshot("the last fill was interrupted");
         }
@@ -111,6 +99,11 @@ final class JangadaTarget implements Target {
     }
 
     @Override
+    public boolean canCompact(long revision) {
+        return true;
+    }
+
+    @Override
     public void compact(long revision) {
         side.change(change().setCompact(revision));
     }
@@ -137,11 +130,8 @@ final class JangadaTarget implements Target {
     @Override
     public void copyUsers() {
         side.change(change().setUsers(move.sourceUsers().all()));
-        side.connect(); // All tokens have ended.
+        side.logIn(); // All tokens have ended.
     }
-
-    @Override
-    public void admitWriters() {} // The decision has opened the target.
 
     @Override
     public int trial(int valueBytes) {

@@ -22,6 +22,9 @@ final class Leases {
     /** The TTL of a lease that has ended before the target got its keys. The replay deletes them. */
     private static final long ENDED_TTL_SECONDS = 3_600;
 
+    /** etcd raises a TTL to one and a half election timeouts, each of at most 50 s (etcd: NewServer, maxElectionMs). */
+    private static final long RAISED_TTL_SECONDS_MAX = 75;
+
     private final Move move;
     private final Target target;
     /* The TTLs in seconds, by ID. Each is read once. */
@@ -83,15 +86,23 @@ final class Leases {
     Optional<String> copy() {
         read();
         Map<Long, Long> granted = new HashMap<>(atSource);
-        granted.entrySet().removeAll(atTarget.entrySet());
-        Set<Long> ended = Sets.difference(atTarget.entrySet(), atSource.entrySet()).stream()
-                .map(Map.Entry::getKey).collect(Collectors.toSet());
+        granted.keySet().removeIf(this::isCopied);
+        Set<Long> ended = atTarget.keySet().stream().filter(id -> !isCopied(id))
+                .collect(Collectors.toSet());
         Optional<String> difference = Sets.union(granted.keySet(), ended).stream().findFirst().map(
                 id -> "lease " + GoText.lease(id) + " " + describe(atSource.get(id))
                         + " at the source, and " + describe(atTarget.get(id)) + " at the target");
         target.changeLeases(granted, ended);
         atTarget.keySet().removeAll(ended);
         return difference;
+    }
+
+    private boolean isCopied(long id) {
+        Long wanted = atSource.get(id);
+        Long present = atTarget.get(id);
+        return wanted != null && present != null
+                && (wanted.equals(present) || (!move.target().isJangada() && wanted < present
+                        && present <= RAISED_TTL_SECONDS_MAX));
     }
 
     private static String describe(@Nullable Long ttlSeconds) {

@@ -21,9 +21,15 @@ public final class MigrateFollowCommand implements Callable<Integer> {
     @Option(names = "--dest-unguarded", description = "Accept an etcd without users as the target. It cannot refuse other writers, so no client may use it.")
     private boolean mayBeUnguarded;
 
+    @Option(names = "--trust-revision", paramLabel = "N", description = "Follow without a proof if the target is at revision N. If the source was restored, the target loses the later writes.")
+    private long trustedRevision;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         MoveOptions.requirePositive("--hash-interval", hashInterval);
-        return options.run(move -> new Follow(move, hashInterval, mayBeUnguarded).run());
+        return options.run(move -> {
+            move.histories().trust(trustedRevision);
+            new Follow(move, hashInterval, mayBeUnguarded).run();
+        });
     }
 }

@@ -5,10 +5,14 @@ import io.jangada.cli.client.GoDurationConverter;
 import io.jangada.cli.print.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** See {@link Switch}. */
 @Command(name = "switch", description = "Stop the writes of the source, compare both clusters, and open the target. \"migrate follow\" must run. After an interruption, run it again.", mixinStandardHelpOptions = true)
@@ -25,8 +29,14 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Option(names = "--abort", description = "Only reopen the source, after a switch that was interrupted.")
     private boolean aborts;
 
-    @Option(names = "--without-source", description = "Open a standby whose source is lost for good. You lose the writes that it had not received.")
+    @Option(names = "--without-source", description = "Open a target whose source is lost for good. You lose the writes that it had not received.")
     private boolean isSourceLost;
+
+    @Option(names = "--force", description = "Close the source and open the target although they differ. This deletes no key.")
+    private boolean isForced;
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -35,14 +45,22 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
         if (aborts && isSourceLost) {
             throw CommandFailure.badArguments("--abort and --without-source exclude each other");
         }
+        if (isForced && (aborts || isSourceLost)) {
+            throw CommandFailure.badArguments("--force excludes --abort and --without-source");
+        }
+        // A default or a variable may name any cluster, even the target.
+        boolean namesSource = Objects.requireNonNull(spec).commandLine().getParseResult()
+                .hasMatchedOption("--endpoints");
         return options.run(move -> {
             Switch change = new Switch(move, pauseMax, patience);
             if (aborts) {
                 change.abort();
-            } else if (isSourceLost) {
+            } else if (isSourceLost && namesSource) {
                 change.openWithoutSource();
+            } else if (isSourceLost) {
+                change.openWithoutRecordedSource();
             } else {
-                change.run();
+                change.run(isForced);
             }
         });
     }

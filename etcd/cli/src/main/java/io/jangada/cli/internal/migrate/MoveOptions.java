@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.migrate;
 
-import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.Destination;
 import io.jangada.cli.client.EtcdClient;
@@ -42,9 +41,10 @@ final class MoveOptions {
         }
         return source.run((from, ignored) -> {
             try (EtcdClient to = target.connectToCopy(from, members)) {
-                work.accept(Move.of(from, to, tempDir, new Progress(System.out::println)));
-            } catch (StatusRuntimeException failed) {
-                throw CommandFailure.error(Calls.text(failed));
+                Move move = Move.of(new Side("source", from, System::nanoTime),
+                        new Side("target", to, System::nanoTime), tempDir,
+                        new Progress(System.out::println));
+                move.run(() -> work.accept(move));
             }
         });
     }

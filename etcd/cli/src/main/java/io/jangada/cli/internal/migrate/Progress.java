@@ -4,6 +4,7 @@ package io.jangada.cli.internal.migrate;
 import io.grpc.Deadline;
 import io.jangada.cli.print.TerminalText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ final class Progress {
     private final Consumer<String> out;
     private Deadline next = Calls.deadline(Duration.ZERO);
     private String last = "";
+    private List<Object> lastGist = List.of();
 
     Progress(Consumer<String> out) {
         this.out = out;
@@ -24,6 +26,14 @@ final class Progress {
         last = line;
         next = Calls.deadline(Duration.ZERO);
         out.accept(TerminalText.line(line));
+    }
+
+    /** Says {@code lines}, unless the last call had the same {@code gist}. */
+    void ifNews(List<Object> gist, List<String> lines) {
+        if (!gist.equals(lastGist)) {
+            lastGist = gist;
+            lines.forEach(this::say);
+        }
     }
 
     /** Says {@code line} if it is news, and the last such line is some seconds old. */

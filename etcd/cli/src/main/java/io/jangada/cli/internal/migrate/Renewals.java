@@ -21,12 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
-/** Keeps all leases of an etcd target alive. It has its own thread and connection, so it goes on while the source is away. */
+/** Keeps all leases of an etcd alive while it follows. It has its own thread and connection, so it goes on while the source is away. */
 final class Renewals implements Runnable {
     private static final Duration INTERVAL = Duration.ofMillis(400);
     private static final Duration ROUND_MAX = Duration.ofSeconds(10);
 
     private final Side side;
+    private volatile boolean isAboutToFollow;
     private final Map<Long, Deadline> due = new ConcurrentHashMap<>();
 
     Renewals(Side side) {
@@ -35,21 +36,29 @@ final class Renewals implements Runnable {
 
     /**
      * Gives the leases of a fenced etcd their time back. They have run out since the clients left, and only the fence keeps etcd from
-     * revoking them. etcd renews no such lease, but a new leader starts all times anew (etcd: lessor.Renew, lessor.Promote).
+     * revoking them. etcd renews no such lease, but a new leader starts all times anew (etcd: lessor.Renew, lessor.Promote). Returns false if that has failed, as with a single member.
      */
-    static void revive(Side side) {
-        side.connect();
+    static boolean revive(Side side) {
+        side.logIn();
+        side.prefer(side.status().getLeader());
         ClusterGrpc.newBlockingStub(side.channel())
                 .memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
                 .filter(member -> !member.getIsLearner()
                         && member.getID() != side.status().getLeader())
                 .map(member -> MoveLeaderRequest.newBuilder().setTargetID(member.getID()).build())
                 .filter(request -> movesLeader(side, request)).findFirst()
-                .ifPresent(moved -> side.connect());
-        if (Calls.unless(Status.Code.DEADLINE_EXCEEDED, () -> new Renewals(side).renew())
-                .isEmpty()) {
-            throw Calls.notYet("leases of the target have run out: restart its leader");
-        }
+                .ifPresent(moved -> side.prefer(moved.getTargetID()));
+        return Calls.unless(Status.Code.DEADLINE_EXCEEDED, () -> renewAll(side)).isPresent();
+    }
+
+    /** Gives each lease its full time, and returns their number. */
+    static int renewAll(Side side) {
+        return new Renewals(side).renew(List.copyOf(Leases.ids(side)));
+    }
+
+    /** Sets whether to renew the leases of an etcd without a mark too. A freshly restored one could lose them during the proof. */
+    void isAboutToFollow(boolean now) {
+        isAboutToFollow = now;
     }
 
     private static boolean movesLeader(Side side, MoveLeaderRequest request) {
@@ -70,7 +79,7 @@ final class Renewals implements Runnable {
                 if (!isConnected) {
                     side.connect();
                 }
-                renew();
+                renewDue();
                 isConnected = true;
             } catch (StatusRuntimeException | CommandFailure ignored) { // The replay meets the same trouble, and reports it.
                 isConnected = false;
@@ -79,16 +88,22 @@ final class Renewals implements Runnable {
         }
     }
 
-    /* Renews the leases that have used a quarter of their time, and returns their number. */
-    private int renew() {
+    /* Renews the leases that have used a quarter of their time. */
+    private void renewDue() {
         Set<Long> all = Leases.ids(side);
         due.keySet().retainAll(all);
         List<Long> ids = all.stream()
                 .filter(id -> due.getOrDefault(id, Calls.deadline(Duration.ZERO)).isExpired())
                 .toList();
+        if (!ids.isEmpty() && (isAboutToFollow || EtcdGuard.isMarked(side))) {
+            renew(ids);
+        }
+    }
+
+    private int renew(List<Long> ids) {
         CompletableFuture<Integer> done = new CompletableFuture<>();
         StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(side.channel())
-                .withDeadlineAfter(ROUND_MAX).withExecutor(Runnable::run)
+                .withDeadlineAfter(ROUND_MAX.plusMillis(ids.size())).withExecutor(Runnable::run)
                 .leaseKeepAlive(new StreamObserver<>() {
                     @Override
                     public void onNext(LeaseKeepAliveResponse renewed) {

@@ -4,9 +4,14 @@ package io.jangada.cli.internal.migrate;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.cli.print.CommandFailure;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Decides whether work begins again after a failed call, and tells the operator each new reason. */
 final class Retries {
@@ -28,27 +33,58 @@ final class Retries {
 
     /** Repeats {@code work} until it succeeds. Throws its last failure once {@code patience} is over, or the failure does not pass. */
     void run(Duration patience, Runnable work) {
+        get(patience, () -> {
+            work.run();
+            return true;
+        });
+    }
+
+    /** Like {@link #run}, with a result. */
+    <A> A get(Duration patience, Supplier<A> work) {
         Deadline end = Calls.deadline(patience);
         while (true) {
             try {
-                work.run();
-                return;
+                return work.get();
             } catch (StatusRuntimeException failed) {
                 if (end.isExpired() || (!PASSING.contains(failed.getStatus().getCode())
                         && ++refusalCount >= REFUSALS_MAX)) {
                     throw failed;
                 }
-                if (!Calls.text(failed).equals(lastReason)) {
-                    lastReason = Calls.text(failed);
-                    out.accept("trying again: " + lastReason);
-                }
-                pause();
+                pause(failed);
             }
         }
     }
 
+    /** Asks on the same connections until there is no {@code obstacle}. Throws the last one once {@code patience} is over. */
+    void await(Duration patience, Supplier<Optional<StatusRuntimeException>> obstacle) {
+        Deadline end = Calls.deadline(patience);
+        for (Optional<StatusRuntimeException> found = obstacle.get(); found
+                .isPresent(); found = obstacle.get()) {
+            if (end.isExpired()) {
+                throw found.get();
+            }
+            pause(found.get());
+        }
+    }
+
+    /** Repeats work that clients wait for. It learns whether it has failed before, so that its first try can keep the connections. */
+    <A> A whileClosed(Duration patience, Function<Boolean, A> work) {
+        AtomicBoolean hasTried = new AtomicBoolean();
+        try {
+            return get(patience, () -> work.apply(hasTried.getAndSet(true)));
+        } catch (StatusRuntimeException failed) {
+            throw CommandFailure
+                    .error("both clusters may refuse writes until you run this command again: "
+                            + Calls.text(failed));
+        }
+    }
+
     /* No event tells when a cluster is back. This blocks only the command's thread. */
-    private static void pause() {
+    private void pause(StatusRuntimeException reason) {
+        if (!Calls.text(reason).equals(lastReason)) {
+            lastReason = Calls.text(reason);
+            out.accept("trying again: " + lastReason);
+        }
         try {
             Thread.sleep(PAUSE);
         } catch (InterruptedException ignored) {

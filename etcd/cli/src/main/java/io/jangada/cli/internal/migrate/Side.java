@@ -3,32 +3,41 @@ package io.jangada.cli.internal.migrate;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.auth.Role;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleGetRequest;
+import io.jangada.api.etcd.AuthRoleListRequest;
+import io.jangada.api.etcd.AuthUserListRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
-import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.api.internal.StandbyQuery;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.cli.client.EtcdClient;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.cli.print.CommandFailure;
+import io.jangada.cli.print.GoText;
 import java.time.Duration;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The source or the target, with a connection to one of its members. For one thread. */
@@ -41,17 +50,17 @@ final class Side {
     private final String name;
     private final EtcdClient client;
     private final LongSupplier nanos;
-    /** Null before the first connection. */
-    private @Nullable Member member;
+    /** The members that answered at the last connection. */
+    private List<Login> members = List.of();
+
+    /** The one of them that gets the calls; null before the first connection. */
+    private @Nullable Login member;
+
+    /** Empty until somebody asks. */
+    private Set<Long> runs = Set.of();
+
     private boolean isJangada;
     private long knownCompactRevision = 1;
-
-    private record Member(String endpoint, Channel channel, StatusResponse status,
-            long loginNanos) {
-        boolean leads() {
-            return status.getLeader() == status.getHeader().getMemberId();
-        }
-    }
 
     Side(String name, EtcdClient client, LongSupplier nanos) {
         this.name = name;
@@ -61,67 +70,130 @@ final class Side {
 
     /** The same cluster, for another thread to connect to. */
     Side copy() {
-        return new Side(name, client, nanos);
+        return with(client);
     }
 
-    /** Logs in at the leader or, if the endpoints lack it, at a member that has one. */
+    Side with(EtcdClient other) {
+        return new Side(name, other, nanos);
+    }
+
+    EtcdClient client() {
+        return client;
+    }
+
+    /**
+     * Logs in at the leader or, if the endpoints lack it, at a member that has one. The cluster may have been restored since the last
+     * connection, so a command must {@linkplain Look look} again.
+     */
     void connect() {
-        connect(Member::leads);
+        client.connectAgain();
+        List<Login> found = new ArrayList<>();
+        List<StatusRuntimeException> failures = new ArrayList<>();
+        for (String endpoint : client.endpoints()) {
+            try {
+                Login.at(name, client, endpoint, new OneConnection(), nanos.getAsLong())
+                        .ifPresent(found::add);
+            } catch (StatusRuntimeException failed) {
+                failures.add(failed);
+            }
+        }
+        requireOneCluster(found);
+        members = found.stream().filter(one -> !one.status().getIsLearner()).toList();
+        member = members.stream().max(Comparator.comparing(Login::leads))
+                .orElseThrow(() -> failures.isEmpty() ? silence() : failures.getLast());
+        runs = Set.of();
+        knownCompactRevision = 1;
+        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED, this::standby).isPresent();
+    }
+
+    private void requireOneCluster(List<Login> found) {
+        if (found.stream().mapToLong(Login::clusterId).distinct().count() > 1) {
+            throw CommandFailure.error("the endpoints of the "
+                    + name + " are not one cluster: " + found.stream()
+                            .map(one -> one.endpoint() + " is in cluster "
+                                    + GoText.id(one.clusterId()))
+                            .collect(Collectors.joining(", "))
+                    + ". Check them, and the members' --initial-cluster");
+        }
+    }
+
+    private StatusRuntimeException silence() {
+        List<String> reasons = client.unreachable();
+        String waited = client.endpoints().isEmpty()
+                ? "its endpoints are unknown"
+                : "no voter at " + endpoints() + " has answered within --dial-timeout";
+        return Calls.notYet("no member of the " + name + " answers: "
+                + (reasons.isEmpty() ? waited : String.join("; ", reasons)));
+    }
+
+    /** Gets a new token on the same connection. */
+    void logIn() {
+        member = Login
+                .at(name, client, member().endpoint(), member().connection(), nanos.getAsLong())
+                .orElseThrow(() -> Calls
+                        .notYet("the " + name + " does not answer at " + member().endpoint()));
+    }
+
+    /** Sends the next calls to the member {@code id}, if it answered at the last connection. */
+    void prefer(long id) {
+        member = members.stream().filter(one -> one.status().getHeader().getMemberId() == id)
+                .findFirst().orElse(member());
+        logIn();
     }
 
     /** The same cluster at a member that does not lead, if there is one: for work that holds a member up. */
     Side atFollower() {
-        Side other = copy();
-        other.connect(one -> !one.leads());
-        return other;
+        return atOtherMembers().stream().filter(one -> !one.member().leads()).findFirst()
+                .orElse(this);
     }
 
-    /** The same cluster at each other endpoint that answers. */
+    /** The same cluster at each other member that has answered since the last connection. */
     List<Side> atOtherMembers() {
-        return client.endpoints().stream().filter(one -> !one.equals(member().endpoint()))
-                .flatMap(one -> ask(one).stream()).map(one -> {
-                    Side other = copy();
-                    other.member = one;
+        List<Side> others = new ArrayList<>();
+        for (Login one : members) {
+            if (!one.endpoint().equals(member().endpoint())) {
+                Side other = copy();
+                other.member = one;
+                other.isJangada = isJangada;
+                Calls.unless(Status.Code.UNAVAILABLE, () -> {
+                    other.logIn();
                     return other;
-                }).toList();
-    }
-
-    int endpointCount() {
-        return client.endpoints().size();
-    }
-
-    private void connect(Predicate<Member> isPreferred) {
-        client.connectAgain();
-        Member best = null;
-        StatusRuntimeException failure = null;
-        for (Iterator<String> all = client.endpoints().iterator(); all.hasNext()
-                && (best == null || !isPreferred.test(best));) {
-            try {
-                best = ask(all.next()).filter(one -> !one.status().getIsLearner()).orElse(best);
-            } catch (StatusRuntimeException refused) {
-                failure = refused;
+                }).ifPresent(others::add);
             }
         }
-        if (best == null) {
-            throw failure != null
-                    ? failure
-                    : Calls.notYet("no member of the " + name + " answers: "
-                            + String.join("; ", client.unreachable()));
+        return others;
+    }
+
+    /** A number for each member that changes when it starts again, and one for this connection. */
+    Set<Long> runs() {
+        if (runs.isEmpty()) {
+            Set<Long> found = new HashSet<>(Set.of(UUID.randomUUID().getLeastSignificantBits()));
+            run().ifPresent(found::add);
+            atOtherMembers().forEach(other -> other.run().ifPresent(found::add));
+            revision(); // The metrics came by other connections. This fails if the cluster was replaced meanwhile.
+            runs = Set.copyOf(found);
         }
-        member = best;
-        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED, this::standby).isPresent();
+        return runs;
     }
 
-    private Optional<Member> ask(String endpoint) {
-        return client.logIn(endpoint).map(plain -> {
-            Channel channel = ClientInterceptors.intercept(plain,
-                    new SideInterceptor(name, client.requestTimeoutMillis()));
-            return new Member(endpoint, channel, MaintenanceGrpc.newBlockingStub(channel)
-                    .status(StatusRequest.getDefaultInstance()), nanos.getAsLong());
-        });
+    private Optional<Long> run() {
+        return Optional.of(isJangada ? standby().getRun() : 0).filter(run -> run != 0)
+                .or(() -> metrics().flatMap(all -> all.sum("process_start_time_seconds"))
+                        .map(start -> Double.doubleToLongBits(start)
+                                ^ status().getHeader().getMemberId()));
     }
 
-    private Member member() {
+    /** Whether one of these earlier {@link #runs} goes on. Then nobody has restored or emptied the cluster since. */
+    boolean hasRunSince(Collection<Long> earlier) {
+        return !Collections.disjoint(runs(), earlier);
+    }
+
+    /** The endpoints at which a voter answered at the last connection. */
+    List<String> answeringEndpoints() {
+        return members.stream().map(Login::endpoint).toList();
+    }
+
+    private Login member() {
         return Objects.requireNonNull(member, "not connected");
     }
 
@@ -129,13 +201,41 @@ final class Side {
         return name;
     }
 
+    /** As in the flag. */
+    String endpoints() {
+        return String.join(",", client.endpoints());
+    }
+
+    String product() {
+        return isJangada ? "Jangada" : "etcd " + status().getVersion();
+    }
+
     /** The connection for the next calls. Logs in again if the token is old. */
     Channel channel() {
-        if (nanos.getAsLong() - member().loginNanos() > LOGIN_AGE_MAX.toNanos()) {
-            member = ask(member().endpoint()).orElseThrow(() -> Calls
-                    .notYet("the " + name + " does not answer at " + member().endpoint()));
+        if (nanos.getAsLong() - member().nanos() > LOGIN_AGE_MAX.toNanos()) {
+            logIn();
         }
         return member().channel();
+    }
+
+    AuthGrpc.AuthBlockingStub auth() {
+        return AuthGrpc.newBlockingStub(channel());
+    }
+
+    List<String> userNames() {
+        return auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList();
+    }
+
+    List<String> roleNames() {
+        return auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList();
+    }
+
+    Role role(String role) {
+        return Role.newBuilder().setName(ByteString.copyFromUtf8(role))
+                .addAllKeyPermission(
+                        auth().roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
+                                .getPermList())
+                .build();
     }
 
     /** The member's status at the last log-in. */
@@ -144,7 +244,7 @@ final class Side {
     }
 
     long clusterId() {
-        return status().getHeader().getClusterId();
+        return member().clusterId();
     }
 
     /** Whether the cluster can be a standby. An earlier release of Jangada cannot, and counts as etcd. */
@@ -156,16 +256,13 @@ final class Side {
         return status().getVersion().startsWith("3.4.");
     }
 
-    Optional<String> metrics() {
-        return client.metrics(member().endpoint());
+    Optional<MemberMetrics> metrics() {
+        return client.metrics(member().endpoint()).map(MemberMetrics::new);
     }
 
     /** The value of a metric without labels; empty if the member does not tell it. */
     Optional<Long> metric(String metric) {
-        return metrics()
-                .flatMap(text -> Pattern.compile("(?m)^" + metric + " (\\d[\\d.eE+]*)$")
-                        .matcher(text).results().findFirst())
-                .map(found -> (long) Double.parseDouble(found.group(1)));
+        return metrics().flatMap(all -> all.sum(metric)).map(Double::longValue);
     }
 
     RangeResponse range(RangeRequest.Builder request) {
@@ -205,11 +302,6 @@ final class Side {
                 AlarmRequest.newBuilder().setAction(action).setAlarm(alarm.getAlarm())
                         .setMemberID(alarm.getMemberID()).build())
                 .getAlarmsList();
-    }
-
-    /** The fences of switches from this cluster to {@code other}. */
-    List<AlarmMember> fencesTo(Side other) {
-        return alarms().stream().filter(alarm -> Fences.leadsTo(other.clusterId(), alarm)).toList();
     }
 
     /** The ID of the cluster of which this one is a standby; 0 for none, and for etcd. */

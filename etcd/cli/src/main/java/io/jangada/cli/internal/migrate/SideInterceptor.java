@@ -16,9 +16,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prepares each call to one side. A request has a time limit, a member without a leader ends the call, and an error names the side.
- * Immutable.
+ *  Thread-safe.
  */
-record SideInterceptor(String side, long timeoutMillis) implements ClientInterceptor {
+record SideInterceptor(String side, long timeoutMillis,
+        OneConnection connection) implements ClientInterceptor {
+
     private static final Metadata.Key<String> NEEDS_LEADER = Metadata.Key.of("hasleader",
             Metadata.ASCII_STRING_MARSHALLER);
     /** The client adds this trailer itself. */
@@ -26,8 +28,9 @@ record SideInterceptor(String side, long timeoutMillis) implements ClientInterce
             Metadata.ASCII_STRING_MARSHALLER);
 
     @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions asked,
             Channel next) {
+        CallOptions options = asked.withCallCredentials(connection);
         boolean needsLimit = options.getDeadline() == null
                 && method.getType() == MethodDescriptor.MethodType.UNARY;
         return new SimpleForwardingClientCall<>(

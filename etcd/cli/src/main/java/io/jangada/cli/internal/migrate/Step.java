@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * of a range, or the end of a lease, can have more events than a request holds. The target's keys then show which ranges or which lease it was.
  */
 record Step(Revision revision, Writes writes) {
-    /** etcd takes this many operations in two levels of transactions, with its default of 128 on each path. */
+    /** Beyond so many operations, a standby gets a snapshot. For etcd there is no other way, so only the size of a request limits them. */
     static final int OPS_MAX = 4_000;
 
     private static final int SINGLE_DELETIONS_MAX = 1_000;
@@ -57,7 +57,7 @@ record Step(Revision revision, Writes writes) {
         long lease = puts.isEmpty() ? leaseOfExactly(events, target) : 0;
         Writes.Builder writes = Writes.newBuilder().setRevokedLease(lease);
         for (int next = 0; lease == 0 && next < events.size();) {
-            if (writes.getOpsCount() == OPS_MAX) {
+            if (writes.getOpsCount() == OPS_MAX && target.isJangada()) {
                 throw new NeedsSnapshot("revision " + revision.number() + " needs more than "
                         + OPS_MAX + " operations");
             }

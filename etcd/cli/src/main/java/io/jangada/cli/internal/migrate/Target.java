@@ -7,17 +7,18 @@ import java.util.Set;
 
 /** The writes by which a target follows its source. Jangada has a service for them; etcd gets ordinary requests. */
 sealed interface Target permits JangadaTarget, EtcdTarget {
-    /** Refuses a target that cannot follow this source. Changes nothing. */
-    void check();
 
     /** Keeps other writers out, and lets this one in. */
-    void begin();
+    void begin(Standing standing);
 
     /** Brings the target to the revision of a new snapshot, since a replay cannot. */
     void fill(String reason);
 
     /** Applies the first of {@code steps}, or more of them; returns how many. Applies none that the target has. */
     int replay(List<Step> steps);
+
+    /** Whether the target survives the source's last compaction, which is at {@code revision}. It must have reached that revision. */
+    boolean canCompact(long revision);
 
     void compact(long revision);
 
@@ -28,9 +29,6 @@ sealed interface Target permits JangadaTarget, EtcdTarget {
     boolean hasUsers();
 
     void copyUsers();
-
-    /** Lets the clients write, once a switch has been decided. May be repeated. */
-    void admitWriters();
 
     /** Does the work for some revisions with values of {@code valueBytes}, and changes nothing. Returns how many. */
     int trial(int valueBytes);

@@ -17,7 +17,7 @@ class UnknownTypesTest {
         Users users = Users.newBuilder().addRoles(
                 Role.newBuilder().addKeyPermission(Permission.newBuilder().setPermTypeValue(3)))
                 .build();
-        assertThat(EtcdUsers.readOnly(users).getRoles(0).getKeyPermissionList()).isEmpty();
+        assertThat(EtcdGuard.withTwins(users).getRoles(1).getKeyPermissionList()).isEmpty();
     }
 
     @Test

@@ -1,0 +1,66 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.cli.internal.migrate.OneMember;
+import io.jangada.network.LoggedProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** This build finishes the moves that release 11432c9b has begun, with that release's member and after its upgrade. */
+@Tag("thorough")
+@Tag("moves")
+class EarlierMoveIT {
+    private final List<LoggedProcess> commands = new ArrayList<>();
+    private final Path folder;
+
+    EarlierMoveIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @ParameterizedTest(name = "upgrades: {0}")
+    @ValueSource(booleans = {false, true})
+    void movesThereAndBack(boolean upgrades) throws Exception {
+        Release earlier = Release.withVersion(3);
+        try (OneMember etcd = OneMember.etcd(folder);
+                OneMember jangada = OneMember.ofRelease(folder, earlier.launcher())) {
+            etcd.addUsers();
+            List<Object> rights = etcd.rights();
+            for (List<OneMember> way : List.of(List.of(etcd, jangada), List.of(jangada, etcd))) {
+                way.getFirst().put("early", "");
+                LoggedProcess follow = migrate(earlier, way, "follow").says("the hashes are equal");
+                if (upgrades) {
+                    follow.close();
+                    jangada.upgrade();
+                    follow = migrate(Release.THIS_BUILD, way, "follow").says("following from");
+                }
+                long last = way.getFirst().put("late", "");
+
+                assertThat(migrate(Release.THIS_BUILD, way, "switch", "--max-pause=1m", "--wait=3m")
+                        .exits(0)).contains("switched at revision " + last);
+                follow.exits(0);
+                assertThat(way.getLast().rights()).isEqualTo(rights);
+                assertThat(way.getLast().put("moved", "")).isEqualTo(last + 1);
+            }
+        } finally {
+            commands.forEach(LoggedProcess::close);
+        }
+    }
+
+    private LoggedProcess migrate(Release release, List<OneMember> way, String... words)
+            throws IOException {
+        List<String> flags = new ArrayList<>(List.of(words));
+        flags.addAll(List.of("--endpoints=" + way.getFirst().endpoint(),
+                "--dest-endpoints=" + way.getLast().endpoint(), "--user=root:secret",
+                "--dial-timeout=20s", "--command-timeout=1m"));
+        commands.add(new LoggedProcess(folder.resolve(commands.size() + ".log")));
+        return commands.getLast().start(List.of(release.launcher().toString(), "migrate"), flags);
+    }
+}
