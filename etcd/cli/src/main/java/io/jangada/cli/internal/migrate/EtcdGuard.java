@@ -118,7 +118,7 @@ final class EtcdGuard {
                 .addAllRoles(all.getRolesList().stream().map(EtcdGuard::readOnly).toList()).build();
     }
 
-    /** Undoes {@link #withoutWrites}, which needs the roles of the source. */
+    /** Undoes {@link #withoutWrites}, which needs the roles of the source. It takes no right away. */
     static void restoreWrites(Side etcd, Users ofSource) {
         Set<String> names = Set.copyOf(etcd.roleNames());
         Users.Builder present = Users.newBuilder();
@@ -126,8 +126,9 @@ final class EtcdGuard {
         for (Role role : ofSource.getRolesList()) {
             String name = role.getName().toStringUtf8();
             if (!name.equals(ROOT) && names.contains(name)) {
-                present.addRoles(etcd.role(name));
-                wanted.addRoles(role);
+                Role found = etcd.role(name);
+                present.addRoles(found);
+                wanted.addRoles(role.toBuilder().addAllKeyPermission(found.getKeyPermissionList()));
             }
         }
         new EtcdUsers(etcd, present.build(), wanted.build()).change();

@@ -109,8 +109,8 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
     }
 
     private Look withSourceBehind() {
-        if (state == State.CLOSED_THE_OTHER_WAY && State.of(target(), source()) == State.DECIDED) {
-            return withTargetBehind().as(state, "");
+        if (state == State.CLOSED_THE_OTHER_WAY && State.isDecided(target(), source())) {
+            return withTargetBehind().as(state, ""); // The source may have its first new writes.
         }
         boolean wasRestored = state == State.SWITCHED && target().isJangada()
                 && !target().hasSwitched();

@@ -16,6 +16,10 @@ import java.util.function.Supplier;
 /** Decides whether work begins again after a failed call, and tells the operator each new reason. */
 final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** Each try logs in at all members. So after this many tries for one reason, the pause is long. */
+    private static final int QUICK_TRIES_MAX = 50;
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
     /** A crash, an election or overload explains these. */
     private static final Set<Status.Code> PASSING = Set.of(Status.Code.UNAVAILABLE,
             Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED,
@@ -25,6 +29,7 @@ final class Retries {
 
     private final Consumer<String> out;
     private String lastReason = "";
+    private long sameReasonCount;
     private int refusalCount;
 
     Retries(Consumer<String> out) {
@@ -83,10 +88,11 @@ final class Retries {
     private void pause(StatusRuntimeException reason) {
         if (!Calls.text(reason).equals(lastReason)) {
             lastReason = Calls.text(reason);
+            sameReasonCount = 0;
             out.accept("trying again: " + lastReason);
         }
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(++sameReasonCount > QUICK_TRIES_MAX ? LONG_PAUSE : PAUSE);
         } catch (InterruptedException ignored) {
             throw Calls.interrupted();
         }

@@ -177,10 +177,14 @@ final class Side {
     }
 
     private Optional<Long> run() {
-        return Optional.of(isJangada ? standby().getRun() : 0).filter(run -> run != 0)
-                .or(() -> metrics().flatMap(all -> all.sum("process_start_time_seconds"))
-                        .map(start -> Double.doubleToLongBits(start)
-                                ^ status().getHeader().getMemberId()));
+        try {
+            return Optional.of(isJangada ? standby().getRun() : 0).filter(run -> run != 0)
+                    .or(() -> metrics().flatMap(all -> all.sum("process_start_time_seconds"))
+                            .map(start -> Double.doubleToLongBits(start)
+                                    ^ status().getHeader().getMemberId()));
+        } catch (StatusRuntimeException ignored) {
+            return Optional.empty(); // One member that lags must not stop the move.
+        }
     }
 
     /** Whether one of these earlier {@link #runs} goes on. Then nobody has restored or emptied the cluster since. */

@@ -143,8 +143,8 @@ enum State {
         return Optional.of(from.isFenced() ? CLOSED : FOLLOWING).filter(ignored -> mayFollow);
     }
 
-    /* The decision is the last step for an etcd source. A Jangada source keeps its fence until all is done. */
-    private static boolean isDecided(Standing from, Standing to) {
+    /** The decision is the last step for an etcd source. A Jangada source keeps its fence until all is done. */
+    static boolean isDecided(Standing from, Standing to) {
         if (!from.isJangada()) {
             return false;
         }

@@ -14,7 +14,7 @@ import io.jangada.network.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,13 +36,13 @@ class MistakesIT extends TwoClusters {
         Path backup = etcd.backUp();
         grant(etcd, 7, 3_600);
         etcd.put("owner", "alice");
-        ReentrantLock turn = new ReentrantLock();
+        Semaphore turn = new Semaphore(1);
         MoveCommand follower = follow(etcd).beforeCall(ignored -> {
-            turn.lock();
-            turn.unlock();
+            turn.acquireUninterruptibly();
+            turn.release();
         });
         RangeResponse before = jangada.keys();
-        turn.lock();
+        turn.acquireUninterruptibly();
         try {
             await(follower, turn::hasQueuedThreads);
             etcd.restore(backup, 0);
@@ -52,7 +52,7 @@ class MistakesIT extends TwoClusters {
                 etcd.compact(compacted);
             }
         } finally {
-            turn.unlock();
+            turn.release();
         }
 
         assertThat(follower.fails()).contains("state: " + state);

@@ -60,7 +60,7 @@ class RandomMistakesIT {
             writes.isLeftWith(usable.getFirst());
         }
         Optional<OneMember> whole = usable.stream().filter(writes::areAllAt)
-                .max(Comparator.comparing(one -> writes.at(one).size()));
+                .max(Comparator.comparingInt(one -> writes.at(one).size()));
         assertThat(whole.isPresent() || operator.hasDestroyedOrOpenedBoth())
                 .as("one cluster has all writes").isTrue();
         if (whole.isEmpty()) {
