@@ -3,10 +3,24 @@ package io.jangada.cli.internal.migrate;
 
 /** What a command does in a {@link State}. */
 enum Action {
-    REFUSE("refuses"), WAIT("waits"), FOLLOW("follows"), SWITCH("switches"),
+    /** Ends with the advice. */
+    REFUSE("refuses"),
+    /** Prints the advice, and looks again. */
+    WAIT("waits"),
+    /** Fills the target, and keeps it current. */
+    FOLLOW("follows"),
+    /** Makes an {@link Attempt}. */
+    SWITCH("switches"),
     /** Closes the source and opens the target, as far as that is not done. */
-    FINISH("finishes"), FINISH_IF_FORCED("needs `--force`"), OPEN_SOURCE(
-            "opens the source"), OPEN_TARGET("opens the target"), NOTHING("is done");
+    FINISH("finishes"),
+    /** Refuses, unless the operator accepts that the clusters differ. */
+    FINISH_IF_FORCED("needs `--force`"),
+    /** Gives a switch up. */
+    OPEN_SOURCE("opens the source"),
+    /** Leaves the source as it is. */
+    OPEN_TARGET("opens the target"),
+    /** Only reports. */
+    NOTHING("is done");
 
     /** For the manual. */
     final String words;

@@ -73,7 +73,6 @@ final class Attempt {
                 catchUp.accept(end);
                 compareRest(target, leases);
             });
-            move.histories().areEqualUpTo(compared);
             decide.accept(
                     new Pause(attempt, compared, begunNanos, users, leases.shortestTtlSeconds()));
         }
@@ -144,6 +143,7 @@ final class Attempt {
         if (move.target().revision() != compared) {
             throw new Diverged("the target has revisions after " + compared);
         }
+        move.histories().areEqualUpTo(compared);
         move.copyCompaction(target, compared);
     }
 

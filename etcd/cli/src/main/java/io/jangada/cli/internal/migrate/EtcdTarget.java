@@ -3,19 +3,12 @@ package io.jangada.cli.internal.migrate;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
-import io.jangada.api.etcd.LeaseRevokeRequest;
-import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
-import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.api.etcd.RequestOp;
-import io.jangada.api.etcd.ResponseHeader;
-import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
@@ -28,9 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * An unchanged etcd as the target. It must have a beginning of the source's history: it was the source before, or was restored from a
@@ -40,11 +30,13 @@ final class EtcdTarget implements Target {
 
     private final Move move;
     private final Side side;
+    private final EtcdWriter writer;
     private long skippedCompaction;
 
     EtcdTarget(Move move) {
         this.move = move;
         side = move.target();
+        writer = new EtcdWriter(side);
     }
 
     @Override
@@ -83,104 +75,7 @@ final class EtcdTarget implements Target {
 
     @Override
     public int replay(List<Step> steps) {
-        Step first = steps.getFirst();
-        if (first.writes().getRevokedLease() != 0) {
-            requireRevision(first,
-                    Calls.await(revoke(first.writes().getRevokedLease())).getHeader());
-            return 1;
-        }
-        return withinLimits(() -> replay(EtcdReplay.of(steps), steps))
-                .or(() -> withinLimits(() -> replay(EtcdReplay.narrow(first), steps)))
-                .orElseGet(() -> replayInFewestBytes(first.revision()));
-    }
-
-    private int replay(EtcdReplay replay, List<Step> steps) {
-        for (TxnResponse answer : send(replay)) {
-            int index = EtcdReplay.applied(answer).orElseThrow(() -> Calls.failure(Status.ABORTED,
-                    "the target's keys do not fit the revisions from "
-                            + steps.getFirst().revision().number() + " on"));
-            requireRevision(steps.get(index), answer.getHeader());
-        }
-        return replay.count();
-    }
-
-    /* The client's request may have had no room left for a comparison. */
-    private int replayInFewestBytes(Changes.Revision revision) {
-        Step step = Step.ofLarge(revision, side);
-        if (step.writes().getRevokedLease() != 0) {
-            return replay(List.of(step));
-        }
-        Set<ByteString> kept = revision.events().stream().map(Event::getKv)
-                .filter(one -> one.getVersion() > 1).map(KeyValue::getKey)
-                .collect(Collectors.toSet());
-        List<RequestOp> ops = EtcdOps.of(step.writes().getOpsList().stream()
-                .map(op -> kept.contains(op.getRequestPut().getKey())
-                        ? withoutUnchangedParts(op)
-                        : op)
-                .toList());
-        for (int width : List.of(Integer.MAX_VALUE, EtcdOps.WIDE, EtcdOps.NARROW)) {
-            Optional<ResponseHeader> answer = withinLimits(() -> write(EtcdOps.nested(ops, width)));
-            if (answer.isPresent()) {
-                requireRevision(step, answer.get());
-                return 1;
-            }
-        }
-        throw new NeedsSnapshot("etcd refuses revision " + revision.number() + ", which needs "
-                + ops.size() + " operations and "
-                + EtcdOps.txn(ops).getSerializedSize()
-                + " bytes: raise etcd's --max-txn-ops, or --max-request-bytes of etcd and of this"
-                + " command, and follow again");
-    }
-
-    private RequestOp withoutUnchangedParts(RequestOp op) {
-        PutRequest.Builder put = op.getRequestPut().toBuilder();
-        for (KeyValue old : side.range(RangeRequest.newBuilder().setKey(put.getKey()))
-                .getKvsList()) {
-            if (!old.getValue().isEmpty() && old.getValue().equals(put.getValue())) {
-                put.clearValue().setIgnoreValue(true);
-            }
-            if (old.getLease() != 0 && old.getLease() == put.getLease()) {
-                put.clearLease().setIgnoreLease(true);
-            }
-        }
-        return RequestOp.newBuilder().setRequestPut(put).build();
-    }
-
-    private ResponseHeader write(List<RequestOp> ops) {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(side.channel());
-        return ops.size() == 1 && ops.getFirst().hasRequestPut()
-                ? kv.put(ops.getFirst().getRequestPut()).getHeader()
-                : kv.txn(EtcdOps.txn(ops)).getHeader();
-    }
-
-    /* Empty if etcd refuses the request before its log. It does not tell its limits. */
-    private static <A> Optional<A> withinLimits(Supplier<A> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (StatusRuntimeException refused) {
-            if (!Calls.isTooLarge(refused) && !String.valueOf(refused.getStatus().getDescription())
-                    .endsWith("in txn request")) {
-                throw refused;
-            }
-            return Optional.empty();
-        }
-    }
-
-    private List<TxnResponse> send(EtcdReplay replay) {
-        List<TxnResponse> answers = new ArrayList<>();
-        Calls.forEach(Collections.nCopies(replay.count(), replay.txn()),
-                KVGrpc.newFutureStub(side.channel())::txn,
-                answer -> answers.add(Calls.await(answer)));
-        return answers;
-    }
-
-    private void requireRevision(Step step, ResponseHeader answer) {
-        if (answer.getRevision() != step.revision().number()) {
-            throw new Diverged(
-                    "revision " + step.revision().number() + " became the target's revision "
-                            + answer.getRevision()
-                            + ", so a client has written to it, or it has ended a lease");
-        }
+        return writer.replay(steps);
     }
 
     /*
@@ -234,15 +129,10 @@ final class EtcdTarget implements Target {
                 answer -> Optional.of(Calls.await(answer))
                         .filter(lease -> lease.getKeysCount() == 0)
                         .ifPresent(lease -> empty.add(lease.getID())));
-        Calls.forEach(empty, this::revoke,
+        Calls.forEach(empty, writer::revoke,
                 answer -> Calls.unless(Status.Code.NOT_FOUND, () -> Calls.await(answer)));
         Calls.forEach(Leases.grants(granted), leases::leaseGrant,
                 answer -> Calls.unless(Status.Code.FAILED_PRECONDITION, () -> Calls.await(answer)));
-    }
-
-    private Future<LeaseRevokeResponse> revoke(long id) {
-        return LeaseGrpc.newFutureStub(side.channel())
-                .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
     @Override
@@ -293,7 +183,7 @@ final class EtcdTarget implements Target {
                 .setValue(ByteString.copyFrom(new byte[valueBytes]))).build();
         EtcdReplay replay = EtcdReplay.of(Collections.nCopies(EtcdReplay.COUNT_MAX,
                 Step.of(new Changes.Revision(0, List.of(put), valueBytes))));
-        Calls.unless(Status.Code.DATA_LOSS, () -> send(replay)); // A fence refuses them only after the log.
+        Calls.unless(Status.Code.DATA_LOSS, () -> writer.send(replay)); // A fence refuses them only after the log.
         return replay.count();
     }
 }

@@ -106,13 +106,15 @@ final class Follow {
         requireGuard();
         revision = move.histories().equalRevision();
         Target target = move.newTarget();
-        for (boolean hasBegun = false;; hasBegun = true) {
+        try {
+            target.begin(look.target());
+        } catch (NeedsSnapshot gap) {
+            fill(target, Calls.text(gap));
+        }
+        followingRuns = move.target().runs();
+        renewals.isAboutToFollow(false);
+        while (true) {
             try {
-                if (!hasBegun) {
-                    target.begin(look.target());
-                }
-                followingRuns = move.target().runs();
-                renewals.isAboutToFollow(false);
                 replayAll(target);
                 return;
             } catch (NeedsSnapshot gap) {
@@ -172,31 +174,25 @@ final class Follow {
 
     private void replay(List<Revision> revisions, Target target, Leases leases) {
         for (List<Revision> rest = revisions; !rest.isEmpty();) {
-            requireRevision();
+            if (!move.target().isJangada()) { // A standby checks that itself.
+                move.requireProvenRevision();
+            }
             List<Step> steps = Step.isLarge(rest.getFirst())
                     ? List.of(Step.ofLarge(rest.getFirst(), move.target()))
                     : rest.stream().takeWhile(one -> !Step.isLarge(one)).map(Step::of).toList();
             leases.grantFor(rest.subList(0, steps.size()));
             for (int done = 0; done < steps.size();) {
                 done += target.replay(steps.subList(done, steps.size()));
+                move.histories().areEqualUpTo(revision + done);
             }
             leases.revoked(steps.getFirst().writes().getRevokedLease());
             revision += steps.size();
-            move.histories().areEqualUpTo(revision);
             rest = rest.subList(steps.size(), rest.size());
         }
     }
 
-    /* An etcd cannot refuse all other writers. */
-    private void requireRevision() {
-        if (!move.target().isJangada() && move.target().revision() != revision) {
-            throw Calls
-                    .notYet("somebody else has written to the target after revision " + revision);
-        }
-    }
-
     private void copyRest(Target target, Leases leases) {
-        requireRevision();
+        move.requireProvenRevision();
         if (!target.hasUsers()) {
             requireGuard();
             target.copyUsers();

@@ -62,6 +62,7 @@ final class JangadaTarget implements Target {
     public void fill(String reason) {
         move.progress().say(reason + ": filling the target from a snapshot");
         try (Download download = Download.of(move.source(), move.tempDir(), move.progress())) {
+            move.requireProvenRevision();
             SnapshotContent snapshot = download.content();
             move.sourceUsers().remember(snapshot.users());
             if (!hasUsers()) {

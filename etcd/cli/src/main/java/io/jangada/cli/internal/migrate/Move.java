@@ -92,6 +92,14 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
         return Standing.record(target).getSource() == source.clusterId() && source.followed() == 0;
     }
 
+    /** An etcd cannot refuse all other writers, and a standby may have been open for a while. The proof does not cover such writes. */
+    void requireProvenRevision() {
+        if (target.revision() != histories.equalRevision()) {
+            throw Calls.notYet("somebody else has written to the target after revision "
+                    + histories.equalRevision());
+        }
+    }
+
     Target newTarget() {
         return target.isJangada() ? new JangadaTarget(this) : new EtcdTarget(this);
     }
@@ -101,6 +109,7 @@ record Move(Side source, Side target, UserReader sourceUsers, UserReader targetU
         long compacted = source.compactRevision();
         if (compacted <= revision && compacted > target.compactRevision()
                 && writer.canCompact(compacted)) {
+            requireProvenRevision();
             writer.compact(compacted);
         }
     }

@@ -146,7 +146,12 @@ final class Switch {
     void openWithoutRecordedSource() {
         List<String> endpoints = retries.get(patience, () -> {
             move.target().connect();
-            return Standing.record(move.target()).getSourceMembers().getEndpointsList();
+            Standing target = Standing.of(move.target());
+            if (target.isFenced() && !target.record().hasSourceMembers()) {
+                throw CommandFailure.error(Look.describe(move.target(), Optional.of(target))
+                        + ", so another cluster may accept writes in its place. Name that one with --endpoints, even if it is lost");
+            }
+            return target.record().getSourceMembers().getEndpointsList();
         });
         try (EtcdClient recorded = move.source().client().of(endpoints)) {
             new Switch(Move.of(move.source().with(recorded), move.target(), move.tempDir(),

@@ -3,6 +3,7 @@ package io.jangada.cli.internal.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.grpc.StatusException;
 import io.jangada.api.etcd.AuthUserChangePasswordRequest;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,24 +38,16 @@ class MistakesIT extends TwoClusters {
         Path backup = etcd.backUp();
         grant(etcd, 7, 3_600);
         etcd.put("owner", "alice");
-        Semaphore turn = new Semaphore(1);
-        MoveCommand follower = follow(etcd).beforeCall(ignored -> {
-            turn.acquireUninterruptibly();
-            turn.release();
-        });
+        MoveCommand follower = follow(etcd);
         RangeResponse before = jangada.keys();
-        turn.acquireUninterruptibly();
-        try {
-            await(follower, turn::hasQueuedThreads);
+        whileStopped(follower, () -> {
             etcd.restore(backup, 0);
             etcd.put("owner", "bob");
             etcd.put("work of", "bob");
             if (compacted > 0) {
                 etcd.compact(compacted);
             }
-        } finally {
-            turn.release();
-        }
+        });
 
         assertThat(follower.fails()).contains("state: " + state);
         assertThat(jangada.keys()).isEqualTo(before);
@@ -152,6 +146,8 @@ class MistakesIT extends TwoClusters {
     @Test
     void closedSourceOpensWithoutItsTarget() {
         move(etcd);
+        assertThat(run("switch --without-source, no --endpoints", jangada).fails())
+                .contains("Name that one with --endpoints");
         jangada.stop();
 
         assertThat(runBriefly("switch --abort", etcd).fails())
@@ -210,5 +206,36 @@ class MistakesIT extends TwoClusters {
         jangada.put("new", "");
         etcd.restore(jangada.backUp(), 0);
         assertThat(move(jangada)).contains("the hashes are equal");
+    }
+
+    @Test
+    void followerThatHasMissedTwoSwitchesLeavesTheTargetsOwnWrites() {
+        MoveCommand follower = follow(etcd);
+        whileStopped(follower, () -> {
+            run("switch", etcd).succeeds();
+            jangada.put("own", "");
+            etcd.disarm();
+            etcd.put("stray", "");
+            run("switch --force", jangada).succeeds();
+            etcd.compact(2);
+        });
+
+        assertThat(follower.fails()).contains("state: DIVERGED");
+        assertThat(jangada.side().compactRevision()).isOne();
+    }
+
+    private static void whileStopped(MoveCommand follower, Executable steps) {
+        Semaphore turn = new Semaphore(0);
+        await(follower, () -> follower.says("the hashes are equal"));
+        follower.beforeCall(ignored -> {
+            turn.acquireUninterruptibly();
+            turn.release();
+        });
+        try {
+            await(follower, turn::hasQueuedThreads);
+            assertDoesNotThrow(steps);
+        } finally {
+            turn.release();
+        }
     }
 }
