@@ -94,8 +94,16 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
                         : found;
             }
             case FOLLOWING, CLOSED, SWITCHED_THE_OTHER_WAY -> withTargetBehind();
-            case DECIDED, SWITCHED, REOPENED, FOLLOWING_THE_OTHER_WAY, CLOSED_THE_OTHER_WAY ->
-                withSourceBehind();
+            case DECIDED, REOPENED -> divergedUnlessContinued(move.target(), move.source());
+            // After the decision, the cluster that followed may have its first new writes.
+            case CLOSED_THE_OTHER_WAY -> State.isDecided(target(), source())
+                    ? divergedUnlessContinued(move.source(), move.target())
+                    : withSourceBehind();
+            // A Jangada target that knows of no switch was restored.
+            case SWITCHED -> target().isJangada() && !target().hasSwitched()
+                    ? divergedUnlessContinued(move.target(), move.source())
+                    : withSourceBehind();
+            case FOLLOWING_THE_OTHER_WAY -> withSourceBehind();
             case DIVERGED, UNPROVEN, OUTDATED, OWN_USERS, UNRELATED, TIED_ELSEWHERE, SOURCE_SILENT,
                     TARGET_SILENT ->
                 this;
@@ -109,16 +117,14 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
     }
 
     private Look withSourceBehind() {
-        if (state == State.CLOSED_THE_OTHER_WAY && State.isDecided(target(), source())) {
-            return withTargetBehind().as(state, ""); // The source may have its first new writes.
-        }
-        boolean wasRestored = state == State.SWITCHED && target().isJangada()
-                && !target().hasSwitched();
         return move.histories().doubt(move.target(), move.source())
-                .map(doubt -> state == State.REOPENED || state == State.DECIDED || wasRestored
-                        ? as(State.DIVERGED, doubt)
-                        : as(state,
-                                doubt + ", so keep the source's data if the target was restored"))
+                .map(doubt -> as(state,
+                        doubt + ", so keep the source's data if the target was restored"))
+                .orElse(this);
+    }
+
+    private Look divergedUnlessContinued(Side ahead, Side behind) {
+        return move.histories().doubt(ahead, behind).map(doubt -> as(State.DIVERGED, doubt))
                 .orElse(this);
     }
 

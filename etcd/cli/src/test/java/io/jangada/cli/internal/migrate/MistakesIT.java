@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.grpc.StatusException;
+import io.jangada.api.etcd.AlarmMember;
+import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.AuthUserChangePasswordRequest;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.cli.client.EtcdClient;
 import io.jangada.network.Polling;
+import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -222,6 +225,59 @@ class MistakesIT extends TwoClusters {
 
         assertThat(follower.fails()).contains("state: DIVERGED");
         assertThat(jangada.side().compactRevision()).isOne();
+    }
+
+    /** Seeds 2102 and 2112: only one direction counted as diverged, so the other refused the advised command. */
+    @Test
+    void targetThatIsRestoredBeforeTheSwitchEndsCanBeGivenUp() throws IOException {
+        Path backup = etcd.backUp();
+        move(etcd);
+        jangada.put("only at Jangada", "");
+        follow(jangada).close();
+        Side source = jangada.side();
+        command("switch", jangada).beforeCall(change -> {
+            if (source.followed() != 0) {
+                change.kill();
+            }
+        }).run().fails();
+        etcd.restore(backup, 0);
+        etcd.put("stray", "");
+        etcd.compact(etcd.put("stray", ""));
+
+        assertThat(run("switch", jangada).fails())
+                .contains("switch --force --endpoints " + etcd.endpoint());
+        run("switch --force", etcd).succeeds();
+        assertThat(jangada.put("open", "")).isEqualTo(4);
+        assertRefuses(etcd, "corrupt cluster");
+    }
+
+    @Test
+    void fenceOfAnotherSwitchEndsThePause() {
+        follow(etcd);
+        Side source = etcd.side();
+        AlarmMember foreign = Fences.of(jangada.side().clusterId() + 1, 1);
+
+        assertThat(command("switch", etcd).beforeCall(change -> {
+            if (change.says("stopping the writes")) {
+                source.alarm(AlarmAction.ACTIVATE, foreign);
+            }
+        }).run().fails()).contains("not switched, and the source is closed by a fence");
+        assertThat(source.alarms()).containsExactly(foreign);
+        assertRefuses(jangada, "standby");
+    }
+
+    @Test
+    void standbyInTheMiddleOfAFillStaysClosed() {
+        command("follow", etcd).beforeCall(follower -> {
+            if (ErringOperator.isFilling(jangada)) {
+                follower.kill();
+            }
+        }).run().fails();
+        etcd.stop();
+
+        assertThat(runBriefly("switch --without-source", etcd).fails())
+                .contains("only a part of the data");
+        assertRefuses(jangada, "standby");
     }
 
     private static void whileStopped(MoveCommand follower, Executable steps) {
