@@ -88,9 +88,13 @@ class EtcdctlTranscriptTest {
                 (input, arguments) -> run(etcdctl, input, with(arguments))).replayed(recorded));
     }
 
+    /* Compares command by command, so that a failure shows the difference and little else. */
     private void replay(String recorded) throws Exception {
-        assertThat(new Transcript(endpoint, (input, arguments) -> Program.inThisJvm(input,
-                with("etcdctl", arguments))).replayed(recorded)).isEqualTo(recorded);
+        var transcript = new Transcript(endpoint,
+                (input, arguments) -> Program.inThisJvm(input, with("etcdctl", arguments)));
+        for (String command : recorded.split("(?m)^(?=\\$ )", -1)) {
+            assertThat(transcript.replayed(command)).isEqualTo(command);
+        }
     }
 
     private List<String> with(List<String> arguments) {

@@ -124,8 +124,9 @@ public final class Logging {
 
     private static LoggerContext reset(String level) {
         var context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
         Logger root = root();
+        // Logback's own reset would set the level DEBUG for a moment, and other threads would log at that level.
+        root.detachAndStopAllAppenders();
         root.setLevel(threshold(level));
         // Operators do not need the libraries' lines below the level of a warning.
         context.getLogger("io.grpc").setLevel(Level.ERROR);

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,5 +176,19 @@ class LoggingTest {
     private static Path flushed(Path file) {
         Logging.flush(PATIENCE);
         return file;
+    }
+
+    @Test
+    void levelNeverFallsWhileTheLogIsConfiguredAgain() {
+        Logging.configure("error", "console");
+        var logger = LoggerFactory.getLogger("io.netty.buffer");
+        var configuring = CompletableFuture.runAsync(() -> IntStream.range(0, 2_000)
+                .forEach(i -> Logging.configure("error", "console")));
+        boolean hasFallen = false;
+        while (!configuring.isDone()) {
+            hasFallen |= logger.isDebugEnabled();
+        }
+        configuring.join();
+        assertThat(hasFallen).isFalse();
     }
 }
