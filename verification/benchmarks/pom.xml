@@ -41,6 +41,14 @@
       <artifactId>jangada-checker</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-etcd-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.outages;
 
+import io.jangada.benchmarks.servers.Cluster;
+import io.jangada.benchmarks.servers.Relay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Spec;
     "The longest time without a write after a fault, beside etcd: three members on loopback, and a client",
     "for each that puts, waits up to 200 ms for the answer, and pauses for 10 ms.", ""})
 public final class Outages implements Callable<Integer> {
+    private static final int MEMBERS = 3;
     private static final Duration BEFORE = Duration.ofSeconds(1);
     private static final Duration LOSSY = Duration.ofSeconds(1);
     private static final Duration AFTER = Duration.ofSeconds(3);
@@ -76,9 +79,10 @@ public final class Outages implements Callable<Integer> {
 
     private void compare(Path home) throws IOException, InterruptedException {
         try (Cluster theirs = new Cluster(List.of(etcd),
-                Files.createDirectory(home.resolve("etcd")), basePort, valueBytes);
+                Files.createDirectory(home.resolve("etcd")), basePort, MEMBERS, valueBytes);
                 Cluster ours = new Cluster(List.of(jangada, "server"),
-                        Files.createDirectory(home.resolve("jangada")), basePort + Cluster.PORTS,
+                        Files.createDirectory(home.resolve("jangada")),
+                        basePort + MEMBERS * Cluster.PORTS_PER_MEMBER, MEMBERS,
                         valueBytes)) {
             if (fault != Fault.KILL) {
                 theirs.addRelays();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.outages;
 
+import io.jangada.benchmarks.servers.Client;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.outages;
+package io.jangada.benchmarks.servers;
 
 import java.io.IOException;
 import java.net.URI;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Calls the JSON API of one member. Thread-safe. */
-final class Client {
+public final class Client {
     private static final Pattern LEADS = Pattern
             .compile("\"member_id\":\\s*\"(\\d+)\".*\"leader\":\\s*\"\\1\"", Pattern.DOTALL);
     /** A client that waited longer would measure its own patience. */
@@ -30,7 +30,7 @@ final class Client {
     }
 
     /** Puts a value, and returns whether the member has acknowledged it in time. */
-    boolean put() throws InterruptedException {
+    public boolean put() throws InterruptedException {
         return call("/v3/kv/put", put).isPresent();
     }
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.outages;
+package io.jangada.benchmarks.servers;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,55 +11,57 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three server processes on loopback, with etcd's default timeouts. Main thread. */
-final class Cluster implements AutoCloseable {
-    private static final int MEMBERS = 3;
+/** Server processes on loopback, with etcd's default timeouts. Main thread. */
+public final class Cluster implements AutoCloseable {
+
     /** Each member has a port for clients, one for peers, and one for its relay. */
-    static final int PORTS = 3 * MEMBERS;
+    public static final int PORTS_PER_MEMBER = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final List<String> program;
     private final Path home;
     private final int basePort;
+    private final int members;
     private final Map<Integer, Process> processes = new TreeMap<>();
     private final List<Relay> relays = new ArrayList<>();
     private final List<Client> clients;
     private int generation;
 
     /** A cluster that does not run yet. Its members keep their files and logs in {@code home}. */
-    Cluster(List<String> program, Path home, int basePort, int valueBytes) {
+    public Cluster(List<String> program, Path home, int basePort, int members, int valueBytes) {
+        this.members = members;
         this.program = program;
         this.home = home;
         this.basePort = basePort;
-        clients = IntStream.range(0, MEMBERS)
+        clients = IntStream.range(0, members)
                 .mapToObj(member -> new Client(url(clientPort(member)), valueBytes)).toList();
     }
 
     /** One client for each member. */
-    List<Client> clients() {
+    public List<Client> clients() {
         return clients;
     }
 
     /** Puts relays between the members. Call it before they start. */
-    void addRelays() throws IOException {
-        for (int member = 0; member < MEMBERS; member++) {
+    public void addRelays() throws IOException {
+        for (int member = 0; member < members; member++) {
             relays.add(new Relay(peerPort(member) + 1, peerPort(member)));
         }
     }
 
     /** The relay in front of each member; none before {@link #addRelays}. */
-    List<Relay> relays() {
+    public List<Relay> relays() {
         return List.copyOf(relays);
     }
 
     /** Starts the members that do not run, and waits until each takes writes. After a crash, all start without data. */
-    void startAll() throws IOException, InterruptedException {
+    public void startAll() throws IOException, InterruptedException {
         if (crashed() > 0) {
             killAll();
             generation++;
         }
-        for (int member = 0; member < MEMBERS; member++) {
+        for (int member = 0; member < members; member++) {
             if (!processes.containsKey(member)) {
                 processes.put(member, start(member));
             }
@@ -80,7 +82,7 @@ final class Cluster implements AutoCloseable {
                 "--advertise-client-urls", url(clientPort(member)),
                 "--listen-peer-urls", url(peerPort(member)),
                 "--initial-advertise-peer-urls", peerUrl(member),
-                "--initial-cluster", IntStream.range(0, MEMBERS)
+                "--initial-cluster", IntStream.range(0, members)
                         .mapToObj(one -> "m" + one + "=" + peerUrl(one))
                         .collect(Collectors.joining(","))));
         return new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(
@@ -88,23 +90,31 @@ final class Cluster implements AutoCloseable {
                 .start();
     }
 
+    List<ProcessHandle> processes() {
+        return processes.values().stream().map(Process::toHandle).toList();
+    }
+
+    List<Integer> clientPorts() {
+        return IntStream.range(0, members).mapToObj(this::clientPort).toList();
+    }
+
     /** The number of members that have ended by themselves. */
-    long crashed() {
+    public long crashed() {
         return processes.values().stream().filter(process -> !process.isAlive()).count();
     }
 
     /** Waits for a leader, and returns its number. */
-    int leader() throws IOException, InterruptedException {
+    public int leader() throws IOException, InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         int member = 0;
         while (!clients.get(member).leads()) {
             pauseBefore(end, "there is no leader");
-            member = (member + 1) % MEMBERS;
+            member = (member + 1) % members;
         }
         return member;
     }
 
-    void kill(int member) {
+    public void kill(int member) {
         Process process = processes.remove(member);
         if (process != null) {
             process.destroyForcibly().onExit().join();
@@ -112,7 +122,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private void killAll() {
-        IntStream.range(0, MEMBERS).forEach(this::kill);
+        IntStream.range(0, members).forEach(this::kill);
     }
 
     private void pauseBefore(long endNanos, String problem)
@@ -124,8 +134,8 @@ final class Cluster implements AutoCloseable {
         Thread.sleep(PAUSE);
     }
 
-    private int clientPort(int member) {
-        return basePort + member * PORTS / MEMBERS;
+    int clientPort(int member) {
+        return basePort + member * PORTS_PER_MEMBER;
     }
 
     private int peerPort(int member) {
@@ -136,7 +146,7 @@ final class Cluster implements AutoCloseable {
         return url(relays.isEmpty() ? peerPort(member) : relays.get(member).port());
     }
 
-    private static String url(int port) {
+    static String url(int port) {
         return "http://127.0.0.1:" + port;
     }
 

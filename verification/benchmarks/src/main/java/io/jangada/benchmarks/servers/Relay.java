@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.benchmarks.outages;
+package io.jangada.benchmarks.servers;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * lossy, it drops each read with a chance of one half, like the fault "dropPeerNetwork" in etcd's
  * robustness tests. Thread-safe.
  */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private static final int READ_BYTES_MAX = 48 << 10;
 
     private final ServerSocket server;
@@ -32,7 +32,7 @@ final class Relay implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    void lossy(boolean now) {
+    public void lossy(boolean now) {
         isLossy = now;
     }
 

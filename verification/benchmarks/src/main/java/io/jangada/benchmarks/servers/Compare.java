@@ -1,0 +1,132 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.servers;
+
+import io.jangada.benchmarks.load.Directories;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options of the comparison of servers, and its program. Main thread. */
+@Command(name = "verification/benchmarks/compare", mixinStandardHelpOptions = true, sortOptions = false, showDefaultValues = true, description = {
+    "Starts a cluster of each server on loopback, gives them the same load in turn, and prints the medians.",
+    ""})
+public final class Compare implements Callable<Integer> {
+    @Option(names = "--runs", description = "Runs of each workload, with the servers in turn.")
+    int runs = 3;
+    @Option(names = "--seconds", description = "The length of a run.")
+    int seconds = 5;
+    @Option(names = "--warm-up", description = "The least seconds of load before the runs of a workload.")
+    int warmUpSeconds = 3;
+    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds.")
+    int settleSeconds = 90;
+    @Option(names = "--members", split = ",", defaultValue = "3", description = "The sizes of the clusters.")
+    List<Integer> sizes = List.of();
+    @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, jangada, or NAME=PROGRAM for another build of Jangada.")
+    List<String> servers = List.of();
+    @Option(names = "--workloads", split = ",", defaultValue = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations.")
+    List<Workload> workloads = List.of();
+    @Option(names = "--value-bytes", description = "The size of a value; not for first and kubernetes.")
+    int valueBytes = 256;
+    @Option(names = "--target", description = "The members that get the requests: all or leader.")
+    Target target = Target.ALL;
+    @Option(names = "--dir", defaultValue = "${env:TMPDIR:-/tmp}", description = "Where the data directories are made.")
+    Path parent = Path.of("");
+    @Option(names = "--base-port", description = "The first port; each member takes three.")
+    int basePort = 23_790;
+    @Option(names = "--etcd", description = "etcd's program.")
+    String etcd = "etcd";
+    @Option(names = "--jangada", description = "Jangada's program.")
+    String jangada = "./jangada";
+    @Option(names = "--flag", description = "One more flag for all servers, as in --flag=--snapshot-count=100000.")
+    List<String> flags = new ArrayList<>();
+    @Option(names = "--json-file", description = "Gets a line for each run: server, members, run and figures.")
+    Path jsonFile = Path.of("/dev/null");
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** The members that get the requests. */
+    enum Target {
+        ALL, LEADER
+    }
+
+    /** Runs the program and ends the process. */
+    public static void main(String[] arguments) {
+        Runtime.getRuntime().addShutdownHook(new Thread(
+                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return new CommandLine(new Compare()).setCaseInsensitiveEnumValuesAllowed(true)
+                .setOverwrittenOptionsAllowed(true)
+                .registerConverter(Workload.class, Workload::parse);
+    }
+
+    /** Measures with the given options and prints the result. Returns 1 if a cluster failed. */
+    @Override
+    public Integer call() throws InterruptedException {
+        checkAtLeast("--runs", runs, 1);
+        checkAtLeast("--seconds", seconds, 1);
+        checkAtLeast("--value-bytes", valueBytes, 0);
+        sizes.forEach(size -> checkAtLeast("--members", size, 1));
+        Map<String, List<String>> programs = new LinkedHashMap<>();
+        servers.forEach(server -> programs.put(server.split("=", 2)[0], program(server)));
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            for (var program : programs.entrySet()) {
+                out.println(program.getKey() + ": " + version(program.getValue().getFirst()));
+            }
+            Path home = Files.createTempDirectory(parent, "jangada-compare");
+            Results results = new Comparison(this, programs, home, spec.commandLine().getErr())
+                    .run();
+            out.println("Medians of " + runs + " run(s) of " + seconds + " s, on "
+                    + Runtime.getRuntime().availableProcessors() + " cores.");
+            results.print(out);
+            Directories.remove(home);
+            return 0;
+        } catch (IOException failed) {
+            spec.commandLine().getErr().println("compare: " + failed);
+            return 1;
+        }
+    }
+
+    private void checkAtLeast(String option, int value, int min) {
+        if (value < min) {
+            throw new CommandLine.ParameterException(spec.commandLine(),
+                    option + " " + value + " is below " + min);
+        }
+    }
+
+    private List<String> program(String server) {
+        if (server.contains("=")) {
+            return List.of(server.split("=", 2)[1], "server");
+        }
+        return switch (server) {
+            case "etcd" -> List.of(etcd);
+            case "jangada" -> List.of(jangada, "server");
+            default -> throw new CommandLine.ParameterException(spec.commandLine(),
+                    "--servers " + server + " is not etcd, jangada or NAME=PROGRAM");
+        };
+    }
+
+    /* The program of a checkout also builds itself in this call, and not while a cluster waits for it. */
+    private static String version(String program) throws IOException {
+        try (BufferedReader output = new ProcessBuilder(program, "--version")
+                .redirectError(ProcessBuilder.Redirect.INHERIT).start().inputReader()) {
+            return output.lines().toList().stream().findFirst()
+                    .orElseThrow(() -> new IOException(program + " prints no version"));
+        }
+    }
+}

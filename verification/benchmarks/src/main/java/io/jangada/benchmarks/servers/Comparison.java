@@ -1,0 +1,166 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.servers;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs the workloads on one cluster of each server. The clusters take turns, so a change in the machine's speed meets them all. Main thread. */
+final class Comparison {
+    private static final int WARM_UP_STEP_SECONDS = 3;
+    private static final List<String> FLAGS = List.of("--quota-backend-bytes=8589934592",
+            "--logger=zap", "--log-level=warn");
+
+    private final Compare options;
+    private final Map<String, List<String>> programs;
+    private final Path home;
+    private final PrintWriter progress;
+    private final Results results = new Results();
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
+            EpollIoHandler.newFactory());
+
+    /** A cluster with its part of a workload. */
+    private record Side(Results.Row row, Cluster cluster, Traffic traffic) {}
+
+    Comparison(Compare options, Map<String, List<String>> programs, Path home,
+            PrintWriter progress) {
+        this.options = options;
+        this.programs = programs;
+        this.home = home;
+        this.progress = progress;
+    }
+
+    /** Call it once. */
+    Results run() throws IOException, InterruptedException {
+        List<Workload> warm = options.workloads.stream()
+                .filter(one -> one.operation() != Workload.Operation.FIRST).toList();
+        try {
+            for (int members : options.sizes) {
+                if (warm.size() < options.workloads.size()) {
+                    compareFirstSeconds(members);
+                }
+                if (!warm.isEmpty()) {
+                    compareWarm(members, warm);
+                }
+            }
+            return results;
+        } finally {
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    private void compareFirstSeconds(int members) throws IOException, InterruptedException {
+        for (int run = 1; run <= options.runs; run++) {
+            for (var program : programs.entrySet()) {
+                try (Cluster cluster = cluster(program.getValue(), members, 0)) {
+                    cluster.startAll();
+                    record(new Results.Row(members, "first-5-s:1", program.getKey()), run,
+                            jsonPuts(cluster, 5));
+                    record(new Results.Row(members, "next-10-s:1", program.getKey()), run,
+                            jsonPuts(cluster, 10));
+                }
+            }
+        }
+    }
+
+    private Sample jsonPuts(Cluster cluster, int seconds) throws IOException, InterruptedException {
+        Meter meter = new Meter(cluster.processes());
+        return meter.sample(JsonPuts.run(cluster.clientPort(0), seconds, home.resolve("puts")));
+    }
+
+    private void compareWarm(int members, List<Workload> workloads)
+            throws IOException, InterruptedException {
+        Map<String, Cluster> clusters = new LinkedHashMap<>();
+        try {
+            for (var program : programs.entrySet()) {
+                Cluster cluster = cluster(program.getValue(), members, clusters.size());
+                clusters.put(program.getKey(), cluster);
+                cluster.startAll();
+            }
+            for (Workload workload : workloads) {
+                List<Side> sides = new ArrayList<>();
+                clusters.forEach((server, cluster) -> sides
+                        .add(new Side(new Results.Row(members, workload.text(), server), cluster,
+                                Traffic.of(workload.operation(), options.valueBytes))));
+                compare(sides, workload);
+            }
+        } finally {
+            for (Cluster cluster : clusters.values()) {
+                cluster.close();
+            }
+        }
+    }
+
+    private Cluster cluster(List<String> program, int members, int number) throws IOException {
+        return new Cluster(Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
+                Files.createTempDirectory(home, "cluster"),
+                options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members, 1);
+    }
+
+    private void compare(List<Side> sides, Workload workload)
+            throws IOException, InterruptedException {
+        for (Side side : sides) {
+            try (Load load = connect(side)) {
+                load.preload();
+            }
+            warmUp(side, workload);
+        }
+        for (int run = 1; run <= options.runs; run++) {
+            for (Side side : sides) {
+                record(side.row, run,
+                        load(side, workload, options.seconds));
+            }
+        }
+    }
+
+    /* Each step has new connections, as each run has. Otherwise the first run would reach code that is not compiled. */
+    private void warmUp(Side side, Workload workload) throws IOException, InterruptedException {
+        boolean isWarm = false;
+        for (int seconds = 0; seconds < options.warmUpSeconds
+                || (!isWarm && seconds < options.settleSeconds); seconds += WARM_UP_STEP_SECONDS) {
+            Sample step = load(side, workload, WARM_UP_STEP_SECONDS);
+            results.addWarmUp(side.row, step);
+            isWarm = step.isWarm();
+        }
+    }
+
+    private Sample load(Side side, Workload workload, int seconds)
+            throws IOException, InterruptedException {
+        try (Load load = connect(side)) {
+            Meter meter = new Meter(side.cluster.processes());
+            load.start(workload);
+            TimeUnit.SECONDS.sleep(seconds);
+            Tally tally = load.stop();
+            meter.awaitRest();
+            return meter.sample(tally);
+        }
+    }
+
+    private Load connect(Side side) throws IOException, InterruptedException {
+        List<Integer> ports = switch (options.target) {
+            case ALL -> side.cluster.clientPorts();
+            case LEADER -> List.of(side.cluster.clientPort(side.cluster.leader()));
+        };
+        return new Load(loops.next(), ports, side.traffic);
+    }
+
+    private void record(Results.Row row, int run, Sample sample) throws IOException {
+        results.addRun(row, sample);
+        String line = row.server() + " " + row.members() + " " + run + " "
+                + sample.json(row.workload());
+        progress.println(line);
+        Files.writeString(options.jsonFile, line + "\n", StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+}

@@ -1,0 +1,54 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.servers;
+
+import java.util.Locale;
+
+/**
+ * One measured stretch of load. Nobody changes it.
+ *
+ * @param members the processor time of all members
+ * @param generator the processor time of this process
+ * @param residentBytes the memory of all members at the end
+ */
+record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long residentBytes) {
+
+    /** The compilers are nearly idle below this share of the processor time. */
+    private static final double COMPILING_SHARE = 0.04;
+
+    /** Whether the compilers of the members and of the generator were nearly idle. */
+    boolean isWarm() {
+        return members.micros(ProcessorTime.COMPILERS)
+                + generator.micros(ProcessorTime.COMPILERS) < COMPILING_SHARE
+                        * (members.micros() + generator.micros());
+    }
+
+    double perSecond() {
+        return tally.answers() / tally.seconds();
+    }
+
+    double millis(double percentile) {
+        return tally.latencyMicros().getValueAtPercentile(percentile) / 1e3;
+    }
+
+    double perAnswer(long micros) {
+        return (double) micros / Math.max(1, tally.answers());
+    }
+
+    double microsPerAnswer() {
+        return perAnswer(members.micros());
+    }
+
+    double residentMib() {
+        return residentBytes / (double) (1 << 20);
+    }
+
+    /** One line, with the names that {@code jangada bench --json} uses. */
+    String json(String workload) {
+        return String.format(Locale.ROOT,
+                "{\"workload\":\"%s\",\"seconds\":%.3f,\"completed\":%d,\"per_second\":%.1f,\"p50_ms\":%.3f,"
+                        + "\"p99_ms\":%.3f,\"errors\":{\"all\":%d},\"server_cpu_us_per_op\":%.2f,\"server_rss_mib\":%.1f,"
+                        + "\"generator_cpu_us_per_op\":%.2f}",
+                workload, tally.seconds(), tally.answers(), perSecond(), millis(50), millis(99),
+                tally.errors(), microsPerAnswer(), residentMib(), perAnswer(generator.micros()));
+    }
+}

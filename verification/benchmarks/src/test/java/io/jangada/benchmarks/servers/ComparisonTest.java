@@ -1,0 +1,58 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.benchmarks.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ComparisonTest {
+    private final StringWriter output = new StringWriter();
+
+    /* Checks the client, the watchers' count of events, and the tables against a real server. */
+    @Tag("thorough")
+    @Test
+    void workloadsRunWithoutErrors(@TempDir Path folder) {
+        assumeTrue(Stream.of(System.getenv("PATH").split(":"))
+                .anyMatch(bin -> Files.isExecutable(Path.of(bin, "etcd"))));
+        assertThat(compare("--servers=etcd", "--members=1", "--runs=1", "--seconds=1",
+                "--warm-up=0", "--settle=0", "--dir=" + folder,
+                "--workloads=new:4,kubernetes:4,watch:20/s")).as("%s", output).isZero();
+        for (String workload : List.of("new:4", "kubernetes:4", "watch:20/s")) {
+            assertThat(output.toString()).containsPattern(
+                    "(?m)^\\| 1 \\| " + workload + " \\| etcd \\| [1-9].* \\| 0 \\|$");
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--workloads=put:0, put:0 is not", "--workloads=get:1, get:1 is not",
+        "--runs=0, --runs 0 is below 1", "--servers=x, --servers x is not"})
+    void badOptionIsNamed(String option, String message) {
+        assertThat(compare(option)).isEqualTo(2);
+        assertThat(output.toString()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"C2 CompilerThre, compilers", "apply-3a81273c6, apply", "clients-2-1, clients",
+        "watch-m0, watch", "GC Thread#1, GC Thread",
+        "raft-background, raft-background"})
+    void threadsThatDoTheSameWorkShareAName(String name, String kind) {
+        assertThat(ProcessorTime.kind(name)).isEqualTo(kind);
+    }
+
+    private int compare(String... options) {
+        return Compare.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output))
+                .execute(options);
+    }
+}
