@@ -25,11 +25,17 @@ import java.util.OptionalLong;
  */
 final class KeyCounts {
     /**
-     * The approximate number of rows in a section. Sections are longer if there would otherwise be
-     * too many of them.
+     * The least number of rows in a new section.
      */
-    static final int SECTION_ROWS = 512;
+    static final int SECTION_ROWS = 64;
+    /** A section is not split up to this number of rows, since each survey has a fixed cost too. */
+    private static final int SHORT_ROWS = 1_024;
     static final int SECTIONS_MAX = 4_096;
+    /**
+     * A new section has at least this part of all rows. So sections may grow with the table, and new keys that are spread like the old ones need
+     * hardly any surveys.
+     */
+    private static final int SECTIONS_WANTED = SECTIONS_MAX / 2;
     private static final int UNKNOWN_KEYS = -1;
 
     /** The whole table as one section that was never counted. */
@@ -65,7 +71,7 @@ final class KeyCounts {
     private final int[] rows;
     private final int[] surveyedRows;
     /**
-     * The number of rows in a new section. A section with twice as many is split again. This number
+     * The number of rows in a new section. A section with twice as many is split again, unless it is short. This number
      * never decreases, so that joined sections stay joined.
      */
     private final int sectionRows;
@@ -84,7 +90,9 @@ final class KeyCounts {
 
     /** The counts of {@code sections}, which cover the table in ascending order. */
     static KeyCounts of(List<Section> sections, int sectionRowsBefore) {
-        int sectionRows = sectionRowsBefore;
+        int sectionRows = Math.clamp(
+                sections.stream().mapToLong(Section::rows).sum() / SECTIONS_WANTED,
+                sectionRowsBefore, Integer.MAX_VALUE);
         List<Section> fewer = sections;
         while (fewer.size() > SECTIONS_MAX) {
             fewer = joined(fewer, sectionRows);
@@ -113,7 +121,7 @@ final class KeyCounts {
      * double in size; otherwise surveys would repeat forever.
      */
     private static boolean isLong(int rows, int surveyedRows, int sectionRows) {
-        return rows > 2L * Math.max(surveyedRows, sectionRows);
+        return rows > SHORT_ROWS && rows > 2L * Math.max(surveyedRows, sectionRows);
     }
 
     /** Joins neighbouring sections that together have at most {@code rowsMax} rows. */
@@ -142,6 +150,15 @@ final class KeyCounts {
             total += known;
         }
         return OptionalLong.of(total);
+    }
+
+    /** The number of rows in the sections that are counted. */
+    long rows() {
+        long total = 0;
+        for (int known : rows) {
+            total += known;
+        }
+        return total;
     }
 
     /** Whether a section needs a survey. */

@@ -10,6 +10,7 @@ import io.jangada.mvcc.backend.Table;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the apply loop changes the cache, under the write lock. Other threads use {@link #shared}
  * and never wait: if the lock is taken, they read the backend.
  *
- * <p>Rows are stored one after the other in pages, and a new page replaces the oldest one. This
+ * <p>Rows are stored one after the other in pages, and a new page replaces an old one. This
  * avoids an object per row, which each young garbage collection would have to copy. A new row
  * overwrites its key's cached row if it fits there, so a few busy keys take few pages.
  */
@@ -51,8 +52,11 @@ final class LatestCache {
 
     private final StampedLock lock = new StampedLock();
     private final int pageBytes;
-    /** The pages, as a ring; null if not used yet. */
+    /** The pages; null if not used yet. The number of a page, modulo their count, is its index. */
     private final @Nullable ByteBuffer[] pages;
+    /** The number of the page at each index. Rows in the pages before it are gone. */
+    private final long[] pageNumbers;
+    private final SplittableRandom random = new SplittableRandom(0);
     /**
      * The positions of the rows, by the hash of the key: the number of the page, and the offset in
      * it; 0 if the slot is empty.
@@ -63,7 +67,7 @@ final class LatestCache {
      * cached.
      */
     private final int[] hashes;
-    /** The number of the page that receives new rows, counted from 1. */
+    /** The number of the page that receives new rows. It is positive, and only grows. */
     private long pageNumber = 1;
     private int used;
     private long version;
@@ -72,6 +76,7 @@ final class LatestCache {
     LatestCache(long bytesMax) {
         pageBytes = (int) Math.min(1 << PAGE_BITS, bytesMax / PAGES_MIN);
         pages = new ByteBuffer[pageBytes == 0 ? 0 : (int) (bytesMax / pageBytes)];
+        pageNumbers = new long[pages.length];
         slots = new long[SET_SLOTS * (1 + (int) (bytesMax / BYTES_A_SLOT / SET_SLOTS))];
         hashes = new int[slots.length];
     }
@@ -167,7 +172,7 @@ final class LatestCache {
         int slot = slot(key);
         long place = slots[slot];
         return hashes[slot] == key.hashCode()
-                && place >>> PAGE_BITS > Math.max(0, pageNumber - pages.length)
+                && place != 0 && pageNumbers[index(place >>> PAGE_BITS)] == place >>> PAGE_BITS
                 && isOf(key, place) ? place : 0;
     }
 
@@ -219,15 +224,29 @@ final class LatestCache {
     /** Reserves {@code bytes} for {@code key} in the newest page, and returns the position. */
     private long append(ByteString key, int bytes) {
         if (used + bytes > pageBytes) {
-            pageNumber++;
+            pageNumber = nextPageNumber();
             used = 0;
         }
+        pageNumbers[index(pageNumber)] = pageNumber;
         page(pageNumber).putInt(used + ROOM_AT, bytes);
         int slot = slot(key);
         slots[slot] = pageNumber << PAGE_BITS | used;
         hashes[slot] = key.hashCode();
         used += bytes;
         return slots[slot];
+    }
+
+    /*
+    * A full cache drops a random page. Clients often renew all their keys in turn. If these are slightly too many, the oldest page is always the
+    * one that they need next, and dropping it would leave the cache without a single hit.
+    */
+    private long nextPageNumber() {
+        return pageNumber
+                + (pages[index(pageNumber + 1)] == null ? 1 : random.nextInt(1, pages.length));
+    }
+
+    private int index(long number) {
+        return (int) (number % pages.length);
     }
 
     private void forget(ByteString key) {
@@ -254,7 +273,7 @@ final class LatestCache {
     }
 
     private ByteBuffer page(long number) {
-        int index = (int) (number % pages.length);
+        int index = index(number);
         ByteBuffer page = pages[index];
         if (page == null) {
             page = ByteBuffer.allocate(pageBytes);

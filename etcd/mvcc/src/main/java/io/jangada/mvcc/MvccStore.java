@@ -34,6 +34,7 @@ public final class MvccStore implements AutoCloseable {
 
     private final Backend backend;
     private final LatestCache cache;
+    private final AbsentKeys absent;
     private @Nullable CommitListener listener;
     private Compactor compactor;
     private StoredCounts storedCounts = new StoredCounts();
@@ -68,6 +69,7 @@ public final class MvccStore implements AutoCloseable {
     private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
         this.cache = new LatestCache(cacheBytesMax);
+        this.absent = new AbsentKeys(cacheBytesMax / 2);
         this.published = published(snapshot);
         this.live = storedLiveBytes(backend, published.reads());
         this.compactor = new Compactor(backend, cache, live, published.reads());
@@ -94,7 +96,7 @@ public final class MvccStore implements AutoCloseable {
      * Like {@link #open(Backend)}, with a cache of the given size.
      *
      * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no
-     *     cache
+     *     cache. Once the store {@linkplain #countKeys counts its keys}, a filter of them may take half as much again
      * @throws StoreVersionException if the backend has another format
      */
     public static MvccStore open(Backend backend, long cacheBytesMax) {
@@ -202,8 +204,9 @@ public final class MvccStore implements AutoCloseable {
         checkNoBatch();
         batchBase = acquired();
         Reads latest = batchBase.reads();
-        return new ApplyBatch(this, new Reads(cache.over(latest.reader()), latest.revision(),
-                latest.compactRevision(), latest.counts()));
+        return new ApplyBatch(this,
+                new Reads(cache.over(absent.over(latest.reader())), latest.revision(),
+                        latest.compactRevision(), latest.counts()));
     }
 
     private void checkNoBatch() {
@@ -251,11 +254,15 @@ public final class MvccStore implements AutoCloseable {
         }
         backend.write(pending);
         cache.written(pending);
+        absent.written(pending);
         publish(after, after.counts());
         if (survey != null) {
             survey.follow(changes);
         }
         surveyIfWanted();
+        if (counting != null) {
+            absent.maybeScan(after.counts(), this::view, counting.background);
+        }
         if (listener != null && isImport) {
             listener.restored(after.revision());
         } else if (listener != null) {
@@ -493,11 +500,16 @@ public final class MvccStore implements AutoCloseable {
     public void restore(InputStream in) throws IOException {
         checkNoBatch();
         StateStream.checkVersion(in);
-        cache.clear();
-        backend.clear();
+        clear();
         mark(true);
         StateStream.read(in, backend);
         replaced();
+    }
+
+    private void clear() {
+        cache.clear();
+        absent.clear();
+        backend.clear();
     }
 
     /** Durably marks a restored or imported state as complete, and starts using it. */
@@ -521,8 +533,7 @@ public final class MvccStore implements AutoCloseable {
      */
     public HistoryImport importHistory() {
         checkNoBatch();
-        cache.clear();
-        backend.clear();
+        clear();
         Batch format = new Batch();
         format.put(Table.META, Rows.FORMAT, Rows.number(FORMAT_VERSION));
         backend.write(format);
@@ -551,6 +562,7 @@ public final class MvccStore implements AutoCloseable {
     public void close() {
         if (!closed) {
             closed = true;
+            absent.clear();
             cancelCensus();
             published.release();
             backend.close();

@@ -242,6 +242,18 @@ final class KeyCountsTest {
         assertThat(cut.sectionRows()).isEqualTo(counts.sectionRows());
     }
 
+    @Test
+    void sectionsGrowWithTheTable() {
+        List<Section> sections = new ArrayList<>();
+        for (int i = 0; i < KeyCounts.SECTIONS_MAX / 2; i++) {
+            sections.add(new Section(i == 0 ? ByteString.EMPTY : key(i), 5_000, 5_000,
+                    KeyCounts.SECTION_ROWS));
+        }
+        assertThat(KeyCounts.UNKNOWN.with(sections).wantsSurvey()).isFalse();
+        sections.set(1, new Section(key(1), 11_000, 11_000, KeyCounts.SECTION_ROWS));
+        assertThat(KeyCounts.UNKNOWN.with(sections).wantingFrom()).isEqualTo(key(1));
+    }
+
     private void runAll() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();

@@ -81,15 +81,26 @@ final class LatestCacheTest {
     }
 
     @Test
-    void theOldestRowsGoFirst() {
+    void newRowsReplaceOldOnes() {
         put("a", "1");
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 500; i++) {
             put("b" + i, "v".repeat(1000));
             assertThat(get("b" + i)).contains("v".repeat(1000));
         }
         assertThat(state.asked).isEmpty();
         get("a");
         assertThat(state.asked).containsExactly("a");
+    }
+
+    /** The cache has room for 64 of these rows. */
+    @Test
+    void keysThatAreReadInTurnStillHitIfTheyAreSlightlyTooMany() {
+        for (int i = 0; i < 1_400; i++) {
+            String value = "v".repeat(1000) + i % 70;
+            state.rows.put(StoreContract.bytes("k" + i % 70), StoreContract.bytes(value));
+            assertThat(get("k" + i % 70)).contains(value);
+        }
+        assertThat(state.asked).hasSizeLessThan(800);
     }
 
     /** The cache has 65 sets, and the hashes of these keys differ by multiples of 65. */
