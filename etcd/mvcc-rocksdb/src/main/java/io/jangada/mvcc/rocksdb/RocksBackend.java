@@ -6,7 +6,6 @@ import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Batch;
-import io.jangada.mvcc.backend.Change;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
@@ -60,11 +59,6 @@ public final class RocksBackend implements Backend {
     private static final double KEPT_FROM_SCANS = 0.5;
     private static final long MANIFEST_BYTES_MAX = 16L << 20;
     /**
-     * The backend passes a batch above this size to RocksDB row by row. Encoding it as a whole
-     * would put four more copies of each deleted key on the heap.
-     */
-    private static final long ENCODED_BYTES_MAX = 8L << 20;
-    /**
      * The preallocation step of the MANIFEST. By default, RocksDB would reserve 4 MiB for this file
      * at once, or all remaining space, and then have none for its next files.
      */
@@ -91,7 +85,7 @@ public final class RocksBackend implements Backend {
     private final RocksFailures failures;
     private final DiskRoom room;
     private final List<ColumnFamilyHandle> families;
-    private final int[] familyIds;
+    private final NativeBatch nativeBatch;
     private final List<AbstractNativeReference> resources;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true)
             .setNoSlowdown(true);
@@ -125,7 +119,7 @@ public final class RocksBackend implements Backend {
         this.sizeStepBytes = sizeStepBytes;
         this.failures = failures;
         this.families = List.copyOf(families);
-        this.familyIds = families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
+        this.nativeBatch = new NativeBatch(this.families);
         this.resources = resources;
         refreshSizes();
     }
@@ -303,35 +297,19 @@ public final class RocksBackend implements Backend {
     }
 
     private void writeHeld(Batch batch) {
-        boolean isLarge = batch.bytes() > ENCODED_BYTES_MAX;
-        try (WriteBatch encoded = isLarge
-                ? new WriteBatch()
-                : new WriteBatch(BatchEncoding.of(batch, familyIds))) {
-            if (isLarge) {
-                addRows(batch, encoded);
-            }
+        try {
+            WriteBatch encoded = nativeBatch.fill(batch);
             room.await(encoded.getDataSize(), () -> database.write(writeOptions, encoded));
         } catch (RocksDBException failed) {
             throw failure("write of " + batch.bytes() + " bytes", failed);
+        } finally {
+            nativeBatch.clear();
         }
         writtenBytes += batch.bytes();
         unflushedBytes.addAndGet(batch.bytes());
         if (writtenBytes >= sizeStepBytes) {
             writtenBytes = 0;
             refreshSizes();
-        }
-    }
-
-    private void addRows(Batch batch, WriteBatch to) throws RocksDBException {
-        for (Table table : Table.ALL) {
-            ColumnFamilyHandle family = families.get(table.number());
-            for (Batch.Row row : batch.log(table)) {
-                switch (row.change()) {
-                    case Change.Put put ->
-                        to.put(family, row.key().toByteArray(), put.value().toByteArray());
-                    case Change.Delete ignored -> to.delete(family, row.key().toByteArray());
-                }
-            }
         }
     }
 
@@ -512,6 +490,7 @@ public final class RocksBackend implements Backend {
             resources.getFirst().close();
             database.close();
             writeOptions.close();
+            nativeBatch.close();
             merging.close();
             resources.subList(1, resources.size()).forEach(AbstractNativeReference::close);
             released.countDown();

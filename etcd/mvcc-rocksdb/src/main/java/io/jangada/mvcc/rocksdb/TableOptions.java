@@ -37,6 +37,9 @@ final class TableOptions {
      */
     private static final String UNCACHE_AGGRESSIVENESS = "300";
 
+    /** The size of the filter for the rows in memory, as a share of their buffer: twelve bits for a row of 300 bytes. */
+    private static final double MEMORY_FILTER_SHARE = 0.005;
+
     private TableOptions() {}
 
     /**
@@ -65,6 +68,11 @@ final class TableOptions {
                         List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
             }
         };
+        if (table == Table.CURRENT) {
+            // The store's cache has most rows that are in memory. So a look-up that gets here would usually search them in vain.
+            options.setMemtableWholeKeyFiltering(true)
+                    .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_SHARE);
+        }
         return options.setWriteBufferSize(limits.writeBuffersBytes() / 2)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setLevel0FileNumCompactionTrigger(FILES_BEFORE_MERGE)

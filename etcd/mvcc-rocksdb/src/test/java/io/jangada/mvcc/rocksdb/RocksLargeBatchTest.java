@@ -8,6 +8,7 @@ import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.Table;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,27 @@ class RocksLargeBatchTest {
                 assertThat(stored.get(Table.HISTORY, key(0))).isEmpty();
                 assertThat(stored.get(Table.HISTORY, key(1))).contains(VALUE);
                 assertThat(stored.get(Table.CURRENT, key(1))).contains(key(7));
+            }
+        }
+    }
+
+    @Test
+    void rowsAroundTheSizeOfTheBuffersStayWhole(@TempDir Path directory) {
+        try (RocksBackend rows = RocksBackend.open(directory, RocksLimits.DEFAULT)) {
+            for (int bytes : List.of(NativeBatch.BUFFER_BYTES + 1, NativeBatch.BUFFER_BYTES, 1,
+                    0)) {
+                ByteString text = ByteString.copyFromUtf8("x".repeat(bytes));
+                Batch batch = new Batch();
+                batch.put(Table.CURRENT, key(bytes), text);
+                batch.put(Table.CURRENT, text, key(bytes));
+                rows.clear();
+                rows.write(batch);
+                try (BackendSnapshot stored = rows.snapshot()) {
+                    assertThat(stored.get(Table.CURRENT, key(bytes))).contains(text);
+                    assertThat(stored.get(Table.CURRENT, text)).contains(key(bytes));
+                    assertThat(stored.get(Table.CURRENT, key(bytes + 1))).as("of an earlier batch")
+                            .isEmpty();
+                }
             }
         }
     }
