@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +40,7 @@ final class SnapshotStream {
 
     private final SnapshotStreams all;
     private final ServerCallStreamObserver<SnapshotResponse> out;
-    private final Optional<SnapshotResponse> reset;
+    private final Runnable reset;
     private final long stallNanos;
     private final MessageDigest digest = SnapshotFile.sha256();
     /** The calls of {@link #pump} that are not handled yet; above 0 while a task runs. */
@@ -64,10 +63,10 @@ final class SnapshotStream {
      * A new backup.
      *
      * @param all learns when the backup is over
-     * @param reset makes the client port reset the stream; empty if that is impossible
+     * @param reset resets the stream, if that is possible
      */
     SnapshotStream(SnapshotStreams all, ServerCallStreamObserver<SnapshotResponse> out,
-            Optional<SnapshotResponse> reset) {
+            Runnable reset) {
         this.all = all;
         this.out = out;
         this.reset = reset;
@@ -136,7 +135,7 @@ final class SnapshotStream {
     /* The reset drops the parts that wait for the client. Calls without a client port cannot be reset, and get the error instead. */
     private void cut() {
         LOGGER.warn("snapshot not sent: the client does not read it bytes={} of={}", sent, bytes);
-        reset.ifPresent(out::onNext);
+        reset.run();
         fail(EtcdError.TIMEOUT.exception());
     }
 

@@ -4,6 +4,7 @@ package io.jangada.server.backup;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
@@ -50,8 +51,8 @@ public final class SnapshotStreams implements AutoCloseable {
 
     /** Starts a backup when it is its turn. Must be called while the call starts. Does not block. */
     public void start(ServerCallStreamObserver<SnapshotResponse> out) {
-        SnapshotStream added = new SnapshotStream(this, out, answers.reset().map(
-                fields -> SnapshotResponse.newBuilder().setUnknownFields(fields).build()));
+        SnapshotStream added = new SnapshotStream(this, out,
+                new AnswerStream<>(answers, out, SnapshotResponse.getDefaultInstance())::reset);
         added.start();
         if (!admit(added)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());

@@ -118,7 +118,8 @@ public final class KvService extends KVGrpc.KVImplBase {
             RangeCall call = new RangeCall(member, ranges, request, client);
             return () -> dispatch(readers(request.getRevision() <= 0), call::run, out);
         }
-        PlannedCall<RangeResponse> call = new PlannedCall<>(member, ranges, client);
+        PlannedCall<RangeResponse> call = new PlannedCall<>(member, ranges, client,
+                RangeResponse.getDefaultInstance());
         return () -> dispatch(member.readers(),
                 () -> call.run(new PlannedRange(member, request)), out);
     }
@@ -245,7 +246,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         });
         if (request.getPrevKv() && !request.getRangeEnd().isEmpty() && LongAnswers.arePossible()
                 && out instanceof ServerCallStreamObserver<DeleteRangeResponse> client) {
-            PlannedCall<DeleteRangeResponse> call = new PlannedCall<>(member, ranges, client);
+            PlannedCall<DeleteRangeResponse> call = new PlannedCall<>(member, ranges, client,
+                    DeleteRangeResponse.getDefaultInstance());
             Caller caller = Caller.current();
             proposeIfFits(() -> maybeDeleteAndReturn(caller, request, answer, call), answer);
         } else {
@@ -319,7 +321,8 @@ public final class KvService extends KVGrpc.KVImplBase {
                 member.config().limits().responseBytesMax());
         if (LongAnswers.arePossible()
                 && out instanceof ServerCallStreamObserver<TxnResponse> client) {
-            PlannedCall<TxnResponse> call = new PlannedCall<>(member, ranges, client);
+            PlannedCall<TxnResponse> call = new PlannedCall<>(member, ranges, client,
+                    TxnResponse.getDefaultInstance());
             return () -> dispatch(readers(isShort), () -> call.run(txn), out);
         }
         return () -> dispatch(readers(isShort),

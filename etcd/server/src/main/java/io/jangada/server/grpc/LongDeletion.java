@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.DeleteRangeResponse;
 import io.jangada.api.etcd.RangeRequest;
@@ -43,11 +42,6 @@ record LongDeletion(LocalMember member, AccessGuard access, Caller caller,
         PlannedRange.Measured found = PlannedRange.Measured.of(view, before);
         return all.add(DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, before, found.count(),
                 found.bytes());
-    }
-
-    @Override
-    public DeleteRangeResponse placeholder(UnknownFieldSet fields) {
-        return DeleteRangeResponse.newBuilder().setUnknownFields(fields).build();
     }
 
     /** The keys are already deleted. So the client must get an error that does not look like a refusal. */

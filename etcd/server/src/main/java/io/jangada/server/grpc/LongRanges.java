@@ -50,7 +50,7 @@ public final class LongRanges implements AutoCloseable {
     private boolean isCheckScheduled;
     private final AtomicLong plannedBytes = new AtomicLong();
 
-    /** Long ranges of {@code member}. The client ports get them from {@code answers}. */
+    /** Long ranges of {@code member}. Behind gRPC's own server, they go through {@code answers}. */
     public LongRanges(LocalMember member, LongAnswers answers) {
         this.member = member;
         this.answers = answers;

@@ -2,12 +2,12 @@
 package io.jangada.server.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
@@ -23,26 +23,22 @@ import org.jspecify.annotations.Nullable;
  * A larger one is first planned, and then read and sent part by part, all from one view of the store. {@link #run} and the planning run on
  * a reader thread, the rest on the thread of {@link LongRanges}.
  */
-final class PlannedCall<T> implements LongCall, LongAnswer {
+final class PlannedCall<T extends Message> implements LongCall, LongAnswer {
     /** An answer that needs no more memory is sent at once. */
     private static final long SMALL_BYTES = 32 << 20;
 
     private final LocalMember member;
     private final LongRanges ranges;
     private final ServerCallStreamObserver<T> out;
+    private final AnswerStream<T> stream;
     private final AtomicBoolean over = new AtomicBoolean();
     /** Written before the call is passed to the thread of the long ranges. */
     private volatile @Nullable Read<T> read;
     private @Nullable Plan plan;
-    /** Written before the answer is announced. */
+    /** Written before the answer is sent. */
     private int bytes;
     /** Receives the requested part. Written before the request is passed to the thread of the long ranges. */
     private volatile Consumer<ByteString> partReceiver = part -> {};
-    /**
-     * The number of the answer's placeholder (see {@link LongAnswers}); 0 without one. Written before the placeholder is sent; read when
-     * the call is over.
-     */
-    private volatile long placeholderNumber;
 
     /**
      * A read that can give its answer in two ways. Both throw a {@link RequestRejected} if the answer exceeds the allowance, or the request
@@ -55,9 +51,6 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
         /** The answer in pieces, which are mostly read later. */
         Pieces pieces(ReadView view, Allowance allowance);
 
-        /** A message of the answer's type that has nothing but {@code fields}. */
-        T placeholder(UnknownFieldSet fields);
-
         /** The error that the client gets if {@code error} prevents the answer. */
         default EtcdError refusal(EtcdError error) {
             return error;
@@ -67,10 +60,11 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
     private record Plan(ReadView view, Pieces pieces, long heldBytes) {}
 
     /** Must be called while the call starts. */
-    PlannedCall(LocalMember member, LongRanges ranges, ServerCallStreamObserver<T> out) {
+    PlannedCall(LocalMember member, LongRanges ranges, ServerCallStreamObserver<T> out, T empty) {
         this.member = member;
         this.ranges = ranges;
         this.out = out;
+        this.stream = new AnswerStream<>(ranges.answers(), out, empty);
         out.setOnCancelHandler(this::over);
         out.setOnCloseHandler(this::over);
     }
@@ -129,7 +123,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
         ReadView view = member.store().view();
         try {
             Plan made = new Plan(view, asked.pieces(view, allowance), allowance.takenBytes());
-            ranges.execute(Unexpected.guarded(() -> planned(made, asked), out));
+            ranges.execute(Unexpected.guarded(() -> planned(made), out));
         } catch (RequestRejected rejected) {
             view.close();
             refuse(rejected.error());
@@ -139,7 +133,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
         }
     }
 
-    private void planned(Plan made, Read<T> asked) {
+    private void planned(Plan made) {
         if (over.get()) {
             made.view().close();
             return;
@@ -154,14 +148,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
             return;
         }
         bytes = (int) made.pieces().bytes();
-        LongAnswers.Note placeholder = ranges.answers().announce(this);
-        placeholderNumber = placeholder.number();
-        if (over.get()) {
-            ranges.answers().forget(placeholder.number());
-            return;
-        }
-        out.onNext(asked.placeholder(placeholder.message().getUnknownFields()));
-        out.onCompleted();
+        stream.complete(this);
     }
 
     @Override
@@ -190,7 +177,7 @@ final class PlannedCall<T> implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true) && read != null) {
-            ranges.answers().forget(placeholderNumber);
+
             ranges.end(this);
         }
     }

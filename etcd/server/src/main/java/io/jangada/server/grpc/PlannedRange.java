@@ -2,7 +2,6 @@
 package io.jangada.server.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.ResponseHeader;
@@ -30,11 +29,6 @@ record PlannedRange(LocalMember member, RangeRequest request)
     @Override
     public Pieces pieces(ReadView view, Allowance allowance) {
         return pieces(view, request, member.header(view.revision()), allowance);
-    }
-
-    @Override
-    public RangeResponse placeholder(UnknownFieldSet fields) {
-        return RangeResponse.newBuilder().setUnknownFields(fields).build();
     }
 
     /** The answer to any range. Uses {@code allowance} for what must stay in memory until the answer is sent. */

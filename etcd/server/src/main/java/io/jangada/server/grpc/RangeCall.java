@@ -14,6 +14,7 @@ import io.jangada.mvcc.RangeSize;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
@@ -44,6 +45,7 @@ final class RangeCall implements LongCall, LongAnswer {
     private final LongRanges ranges;
     private final RangeRequest request;
     private final ServerCallStreamObserver<RangeResponse> out;
+    private final AnswerStream<RangeResponse> stream;
     private final AtomicBoolean over = new AtomicBoolean();
     private @Nullable ReadView view;
     private RangeRequest rest;
@@ -55,11 +57,6 @@ final class RangeCall implements LongCall, LongAnswer {
     private int bytes;
     /** Receives the requested part. Written before the request is passed to the thread of the long ranges. */
     private volatile Consumer<ByteString> partReceiver = part -> {};
-    /**
-     * The number of the answer's placeholder (see {@link LongAnswers}); 0 without one. Written before the placeholder is sent; read when
-     * the call is over.
-     */
-    private volatile long placeholderNumber;
 
     /** Must be called while the call starts. */
     RangeCall(LocalMember member, LongRanges ranges, RangeRequest request,
@@ -69,6 +66,7 @@ final class RangeCall implements LongCall, LongAnswer {
         this.request = request;
         this.rest = request;
         this.out = out;
+        this.stream = new AnswerStream<>(ranges.answers(), out, RangeResponse.getDefaultInstance());
         out.setOnCancelHandler(this::over);
         out.setOnCloseHandler(this::over);
     }
@@ -171,14 +169,7 @@ final class RangeCall implements LongCall, LongAnswer {
         }
         bytes = (int) all;
         rest = rest.toBuilder().setKey(request.getKey()).build();
-        LongAnswers.Note placeholder = ranges.answers().announce(this);
-        placeholderNumber = placeholder.number();
-        if (over.get()) {
-            ranges.answers().forget(placeholder.number());
-            return;
-        }
-        out.onNext(placeholder.message());
-        out.onCompleted();
+        stream.complete(this);
     }
 
     @Override
@@ -247,7 +238,7 @@ final class RangeCall implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true)) {
-            ranges.answers().forget(placeholderNumber);
+
             ranges.end(this);
         }
     }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.ResponseHeader;
@@ -47,11 +46,6 @@ record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest
                 member.header(view.revision()), ranges);
         requirePermission(access, caller, ranges);
         return all;
-    }
-
-    @Override
-    public TxnResponse placeholder(UnknownFieldSet fields) {
-        return TxnResponse.newBuilder().setUnknownFields(fields).build();
     }
 
     private static Pieces pieces(ReadView view, TxnReader reader, TxnRequest txn,

@@ -1,29 +1,44 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.grpc.ServerStreamTracer;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.ProtocolNegotiationEvent;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.LongAnswerWriter;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpScheme;
 import io.netty.util.AsciiString;
+import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the protocol of a new connection from its first four bytes: HTTP/2 or HTTP/1.1. For HTTP/2, it adds gRPC's own handlers to the
- * same pipeline, without another hop. With TLS, it looks at the decrypted bytes and ignores the client's ALPN. An HTTP/2 connection that
+ * Recognizes the protocol of a new connection from its first four bytes: HTTP/2 or HTTP/1.1. With TLS, it looks at the decrypted bytes and ignores the client's ALPN. An HTTP/2 connection that
  * arrives before the member serves gets no answer until then. So its client does not count as connected, and tries another member.
  * Immutable.
+ *
+ * <p>A member opens its ports with {@link #listen}. A program may also give this class to gRPC's own server, as its negotiator.
  */
 public final class ClientPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The first four bytes of every HTTP/2 connection. No method of HTTP/1.1 begins with them. */
@@ -32,10 +47,13 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     /** The maximum that a client may send before it receives the member's HTTP/2 settings: one flow-control window, and headers. */
     private static final int EARLY_BYTES_MAX = 128 << 10;
 
-    private static final AsciiString HTTPS = AsciiString.of("https");
+    /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
+    private static final int OVERHEAD_BYTES = 512 << 10;
+    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
+    private static final int METADATA_BYTES_MAX = 16 << 20;
+    /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
+    private static final long OPENING_SECONDS_MAX = 120;
 
-    private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators
-            .serverPlaintext();
     private final @Nullable HttpPipeline http;
     /** Puts TLS in front of the handler of the protocol. */
     private final @Nullable UnaryOperator<ChannelHandler> tls;
@@ -103,22 +121,50 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 services, headers);
     }
 
+    /**
+    * Opens this port at {@code address}, with the limits of {@code config}. Blocks until the port is open, so event loops must not call it.
+    *
+    * @param tracers observe the calls
+    * @throws IOException if the address cannot be bound
+    */
+    public HttpListener listen(EventLoopGroup loops, Class<? extends ServerChannel> type,
+            SocketAddress address, ServerConfig config, ServerStreamTracer.Factory tracers)
+            throws IOException {
+        var calls = new Http2Server.Calls(new Services(services, tracers),
+                config.maxRequestBytes() + OVERHEAD_BYTES, headers,
+                new Pings.Times(config.grpcKeepaliveMinTime(), config.grpcKeepaliveInterval(),
+                        config.grpcKeepaliveTimeout()));
+        var server = new Http2Server(streamsMax, METADATA_BYTES_MAX,
+                config.limits().streamResetsMax(), stallTimeout, calls, http);
+        return HttpListener.bind(loops, type, address, limit, new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(opening(context -> server.addTo(context.pipeline())));
+            }
+        });
+    }
+
+    private ChannelHandler opening(Consumer<ChannelHandlerContext> addHttp2) {
+        ChannelHandler protocol = new Sniffer(addHttp2);
+        return tls == null ? protocol : tls.apply(protocol);
+    }
+
     @Override
     public AsciiString scheme() {
-        return tls == null ? grpc.scheme() : HTTPS;
+        return tls == null ? HttpScheme.HTTP.name() : HttpScheme.HTTPS.name();
     }
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-        ChannelHandler protocol = new Sniffer(handler);
-        return new Gate(tls == null ? protocol : tls.apply(protocol));
+        return new Gate(opening(context -> addGrpcsHandler(context, handler)));
     }
 
-    /**
-     * Adds the handlers that every HTTP/2 connection needs: one that watches for stalled clients before {@code context}'s handler, and one
-     * that writes long answers at the end.
-     */
-    private void watch(ChannelHandlerContext context, GrpcHttp2ConnectionHandler handler) {
+    private void addGrpcsHandler(ChannelHandlerContext context,
+            GrpcHttp2ConnectionHandler handler) {
+        context.pipeline()
+                .addAfter(context.name(), null,
+                        InternalProtocolNegotiators.serverPlaintext().newHandler(handler))
+                .addAfter(context.name(), null, new LongHeaders(handler.connection(), headers));
         CountedWindows windows = CountedWindows.of(handler.encoder());
         context.pipeline().addBefore(context.name(), null,
                 new StalledClients(windows, stallTimeout));
@@ -146,23 +192,38 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     }
 
     @Override
-    public void close() {
-        grpc.close();
-    }
+    public void close() {}
 
     private final class Sniffer extends ByteToMessageDecoder {
-        private final GrpcHttp2ConnectionHandler handler;
+        private final Consumer<ChannelHandlerContext> addHttp2;
+        private @Nullable Future<?> timeout;
         private @Nullable Object negotiation;
         private @Nullable Runnable waiting;
 
-        Sniffer(GrpcHttp2ConnectionHandler handler) {
-            this.handler = handler;
+        Sniffer(Consumer<ChannelHandlerContext> addHttp2) {
+            this.addHttp2 = addHttp2;
         }
 
-        /* gRPC starts its negotiation with an event. The event has to wait for the first bytes. */
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            timeout = context.executor().schedule(() -> close(context), OPENING_SECONDS_MAX,
+                    TimeUnit.SECONDS);
+        }
+
+        /* A client that disconnects early is not worth a line in the log. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            close(context);
+        }
+
+        private static void close(ChannelHandlerContext context) {
+            var ignored = context.close();
+        }
+
+        /* gRPC's server starts its negotiation with an event. The event has to wait for the first bytes. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (negotiation == null) {
+            if (event instanceof ProtocolNegotiationEvent) {
                 negotiation = event;
             } else {
                 context.fireUserEventTriggered(event);
@@ -181,7 +242,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
             } else if (services.isOpen()) {
                 speakGrpc(context);
             } else if (in.readableBytes() > EARLY_BYTES_MAX) {
-                var ignored = context.close();
+                close(context);
             } else if (waiting == null) {
                 waiting = () -> context.executor().execute(() -> {
                     if (!context.isRemoved()) {
@@ -194,16 +255,16 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
 
         @Override
         protected void handlerRemoved0(ChannelHandlerContext context) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
             if (waiting != null) {
                 services.forget(waiting);
             }
         }
 
         private void speakGrpc(ChannelHandlerContext context) {
-            context.pipeline().addAfter(context.name(), null, grpc.newHandler(handler))
-                    .addAfter(context.name(), null,
-                            new LongHeaders(handler.connection(), headers));
-            watch(context, handler);
+            addHttp2.accept(context);
             if (negotiation != null) {
                 context.fireUserEventTriggered(negotiation);
             }

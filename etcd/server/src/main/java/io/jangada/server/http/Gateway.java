@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.jangada.server.auth.ClientAddress;
+import io.jangada.server.internal.transport.CallHeaders;
+import io.jangada.server.internal.transport.LocalCall;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -88,28 +88,30 @@ final class Gateway implements HttpEndpoint {
 
     private void call(HttpExchange exchange, GatewayRoute route, Metadata metadata) {
         String timeout = exchange.headers().get(TIMEOUT, "");
-        OptionalLong nanos = GatewayMetadata.timeoutNanos(timeout);
+        OptionalLong nanos = CallHeaders.timeoutNanos(timeout);
         if (nanos.isEmpty() && !timeout.isEmpty()) {
             refuse(exchange, Status.INVALID_ARGUMENT, "invalid grpc-timeout: " + timeout);
             return;
         }
         long wait = nanos.orElse(0);
-        CallOptions options = wait == 0
-                ? CallOptions.DEFAULT
-                : CallOptions.DEFAULT.withDeadlineAfter(wait, TimeUnit.NANOSECONDS);
-        GatewayCall call = start(exchange, options, route, metadata, new LinesSink(exchange));
+        GatewayCall call = start(exchange, wait, route, metadata, new LinesSink(exchange));
         exchange.onGone(call::cancel);
         exchange.onWritable(call::resume);
         call.send(exchange.body());
         call.halfClose();
     }
 
-    private GatewayCall start(HttpExchange exchange, CallOptions options, GatewayRoute route,
+    /** Without a deadline if {@code timeoutNanos} is 0. */
+    private GatewayCall start(HttpExchange exchange, long timeoutNanos, GatewayRoute route,
             Metadata metadata, GatewaySink sink) {
         ChannelHandlerContext client = exchange.context();
-        ClientAddress.tell(metadata, client.channel().remoteAddress());
-        return GatewayCall.start(services, options.withExecutor(client.executor()), route, metadata,
-                sink);
+        var origin = new LocalCall.Origin(metadata, client.channel().remoteAddress(),
+                client.executor(),
+                root -> timeoutNanos == 0
+                        ? root.withCancellation()
+                        : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS,
+                                client.executor()));
+        return new GatewayCall(services, origin, route, sink);
     }
 
     private void upgrade(HttpExchange exchange, GatewayRoute route) {
@@ -121,7 +123,7 @@ final class Gateway implements HttpEndpoint {
         @Nullable
         GatewaySocket socket = GatewaySocket.open(exchange, messageBytesMax);
         if (socket != null) {
-            socket.start(start(exchange, CallOptions.DEFAULT, route,
+            socket.start(start(exchange, 0, route,
                     GatewayMetadata.ofWebSocket(exchange.headers()), socket));
             exchange.letGo();
         }

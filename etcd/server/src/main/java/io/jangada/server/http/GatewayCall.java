@@ -6,7 +6,6 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -14,9 +13,9 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.grpc.ResponseBudget;
+import io.jangada.server.internal.transport.LocalCall;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +34,12 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private static final Logger LOGGER = LoggerFactory.getLogger(GatewayCall.class);
 
     private final LocalChannel services;
-    /** A copy of the client's metadata: gRPC may change the original during the call. */
-    private final Metadata metadata = new Metadata();
+    private final LocalCall.Origin origin;
     private final ResponseBudget budget;
     private final Executor loop;
     private final GatewayRoute route;
     private final GatewaySink sink;
-    private final ClientCall<Message, Message> call;
+    private final LocalCall<?, ?> call;
     private Runnable ready = GatewayCall::nothing;
     private @Nullable Message onlyAnswer;
     /** The request, if it is a range that can be read as a stream. That happens if its answer is too long for memory. */
@@ -50,30 +48,16 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private boolean halfClosed;
     private boolean over;
 
-    private GatewayCall(LocalChannel services, Executor loop, GatewayRoute route,
-            GatewaySink sink, ClientCall<Message, Message> call) {
+    /** Starts a call. The loop of {@code origin} must own the sink. */
+    GatewayCall(LocalChannel services, LocalCall.Origin origin, GatewayRoute route,
+            GatewaySink sink) {
         this.services = services;
+        this.origin = origin;
         this.budget = services.budget();
-        this.loop = loop;
+        this.loop = origin.loop();
         this.route = route;
         this.sink = sink;
-        this.call = call;
-    }
-
-    /**
-     * Starts a call.
-     *
-     * @param options their executor must be the loop that owns this call and the sink
-     */
-    static GatewayCall start(LocalChannel services, CallOptions options, GatewayRoute route,
-            Metadata metadata, GatewaySink sink) {
-        GatewayCall started = new GatewayCall(services,
-                Objects.requireNonNull(options.getExecutor()), route, sink,
-                services.channel().newCall(route.method(), options));
-        started.metadata.merge(metadata);
-        started.call.start(started, metadata);
-        started.call.request(1);
-        return started;
+        this.call = services.call(route.method(), origin, this);
     }
 
     /** Sends the request in {@code text}. If the method accepts several requests, the text may have several, one after the other. */
@@ -85,14 +69,14 @@ final class GatewayCall extends ClientCall.Listener<Message> {
                         && RangeText.isPossible(asked)
                                 ? asked
                                 : null;
-                call.sendMessage(request);
+                call.offer(request);
                 halfClose();
                 return;
             }
             JsonStreamParser values = new JsonStreamParser(text);
             while (!over && values.hasNext()) {
                 JsonElement value = values.next();
-                call.sendMessage(route.parse(value.toString()));
+                call.offer(route.parse(value.toString()));
             }
         } catch (InvalidProtocolBufferException | JsonParseException malformed) {
             refuse(GatewayRoute.reason(malformed));
@@ -115,27 +99,27 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     /** Whether the service accepts more messages now. If not, {@code action} runs when it does. */
     boolean isReady(Runnable action) {
         ready = action;
-        return over || call.isReady();
+        return over || call.takesRequests();
     }
 
     /** The client reads again. */
     void resume() {
         if (owesRequest && sink.isWritable()) {
             owesRequest = false;
-            call.request(1);
+            call.askForAnswer();
         }
     }
 
     /** The client has disconnected. */
     void cancel() {
         over = true;
-        call.cancel("the client went away", null);
+        call.cancel();
     }
 
     private static void nothing() {}
 
     private void refuse(String why) {
-        call.cancel("malformed request", null);
+        call.cancel();
         fail(Status.INVALID_ARGUMENT.withDescription(why));
     }
 
@@ -146,7 +130,6 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         }
         if (!route.givesSeveral()) {
             onlyAnswer = message;
-            call.request(1); // gRPC then reports the end of the call.
             return;
         }
         sink.message(route.print(message));
@@ -167,7 +150,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         RangeRequest asked = streamableRange;
         if (asked != null && LongAnswers.isTooLong(trailers)) {
             over = true;
-            RangeText text = new RangeText(services, metadata, asked);
+            RangeText text = new RangeText(services, origin, asked);
             Thread.ofVirtual().name("gateway-answer").start(() -> printInParts(text));
             return;
         }

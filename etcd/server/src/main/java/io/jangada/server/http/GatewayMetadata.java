@@ -7,9 +7,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,7 +17,6 @@ final class GatewayMetadata {
     private static final String PREFIX = "grpc-metadata-";
     private static final String OF_GRPC = "grpc-";
     private static final String BEARER = "bearer";
-    private static final Pattern TIMEOUT = Pattern.compile("([+-]?[0-9]{1,18})([HMSmun])");
     private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+");
     private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
     private static final Metadata.Key<String> ACCEPT = text("grpcgateway-accept");
@@ -55,23 +51,6 @@ final class GatewayMetadata {
         metadata.discardAll(ACCEPT);
         ConsoleCertificate.tell(metadata, user);
         return metadata;
-    }
-
-    /** The nanoseconds in {@code text}, a header {@code Grpc-Timeout}; empty if it is malformed (grpc-gateway: timeoutDecode). */
-    static OptionalLong timeoutNanos(String text) {
-        Matcher parts = TIMEOUT.matcher(text);
-        if (!parts.matches()) {
-            return OptionalLong.empty();
-        }
-        TimeUnit unit = switch (parts.group(2)) {
-            case "H" -> TimeUnit.HOURS;
-            case "M" -> TimeUnit.MINUTES;
-            case "S" -> TimeUnit.SECONDS;
-            case "m" -> TimeUnit.MILLISECONDS;
-            case "u" -> TimeUnit.MICROSECONDS;
-            default -> TimeUnit.NANOSECONDS;
-        };
-        return OptionalLong.of(unit.toNanos(Long.parseLong(parts.group(1))));
     }
 
     private static void put(Metadata metadata, String name, String value) {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.server.internal.transport.CallHeaders;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -35,7 +36,6 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     static final int OPEN_MAX = 250;
     /** The total length of unfinished bodies on a connection is limited to this many bodies of the maximum size. */
     private static final int BODIES_MAX = 4;
-    private static final String GRPC = "application/grpc";
 
     private final Http2ConnectionEncoder encoder;
     private final CountedWindows windows;
@@ -87,9 +87,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             boolean isLast) throws Http2Exception {
         Request request = open.get(id);
         if (request == null) {
-            CharSequence type = headers.get(HttpHeaderNames.CONTENT_TYPE);
-            boolean isCall = type != null && type.toString().contains(GRPC);
-            if (isCall || headers.method() == null) {
+            if (CallHeaders.isCall(headers) || headers.method() == null) {
                 return false; // Headers without a method are the trailers of a call.
             }
             if (open.size() >= OPEN_MAX) {
@@ -110,7 +108,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR, "no path");
         }
         FullHttpRequest message = HttpConversionUtil.toFullHttpRequest(id, headers,
-                context.alloc().buffer(0), false);
+                context.alloc().ioBuffer(0), false);
         /* These headers concern the whole connection, not one request. So there are no web sockets over HTTP/2. */
         message.headers().remove(HttpHeaderNames.CONNECTION).remove(HttpHeaderNames.UPGRADE);
         Request request = new Request(context, id, message);

@@ -12,7 +12,7 @@ import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.SocketAddress;
 
-/** A port for HTTP only, without gRPC. Thread-safe. */
+/** An open port. Thread-safe. */
 public final class HttpListener implements AutoCloseable {
     private final Channel channel;
 
@@ -40,7 +40,7 @@ public final class HttpListener implements AutoCloseable {
         return bind(loops, type, address, limit, pipeline.alone(tls));
     }
 
-    private static HttpListener bind(EventLoopGroup loops, Class<? extends ServerChannel> type,
+    static HttpListener bind(EventLoopGroup loops, Class<? extends ServerChannel> type,
             SocketAddress address, ConnectionLimit limit,
             ChannelInitializer<Channel> connections)
             throws IOException {

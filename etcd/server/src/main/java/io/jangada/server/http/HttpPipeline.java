@@ -10,10 +10,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
-import io.netty.handler.codec.http2.Http2Settings;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,6 +17,8 @@ import java.util.List;
 public final class HttpPipeline {
     /** The limit for the first line, and for all headers together (Go: DefaultMaxHeaderBytes). */
     private static final int HEADER_BYTES_MAX = 1 << 20;
+    /** Netty's default, for the ports without gRPC. */
+    private static final int RESETS_MAX = 200;
 
     private final HttpAccess access;
     private final HttpEndpoint endpoint;
@@ -69,20 +67,6 @@ public final class HttpPipeline {
                 new BoundedBody(bodyBytesMax), new HttpHandler(access, endpoint));
     }
 
-    /* Adds the handlers for an HTTP/2 connection on a port without gRPC. */
-    private void addHttp2After(ChannelHandlerContext context) {
-        Http2ConnectionHandler connection = new Http2ConnectionHandlerBuilder().server(true)
-                .frameListener(new Http2FrameAdapter())
-                .initialSettings(Http2Settings.defaultSettings()
-                        .maxConcurrentStreams(Http2Requests.OPEN_MAX)
-                        .maxHeaderListSize(HEADER_BYTES_MAX))
-                .build();
-        CountedWindows windows = CountedWindows.of(connection.encoder());
-        Http2Requests.addTo(connection, windows, this);
-        StreamLimit.addTo(connection, Http2Requests.OPEN_MAX);
-        context.pipeline().addLast(new StalledClients(windows, stallTimeout), connection);
-    }
-
     /** Sets up connections on a port for HTTP only, with TLS. */
     ChannelInitializer<Channel> alone(TlsContexts tls) {
         return new ChannelInitializer<>() {
@@ -111,7 +95,8 @@ public final class HttpPipeline {
                 return;
             }
             if (in.getInt(in.readerIndex()) == ClientPortNegotiator.HTTP2_PREFACE) {
-                addHttp2After(context);
+                new Http2Server(Http2Requests.OPEN_MAX, HEADER_BYTES_MAX, RESETS_MAX, stallTimeout,
+                        null, HttpPipeline.this).addTo(context.pipeline());
             } else {
                 addAfter(context);
             }

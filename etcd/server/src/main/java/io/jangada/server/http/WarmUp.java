@@ -1,11 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
@@ -15,16 +10,23 @@ import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.DefaultEventLoopGroup;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.local.LocalAddress;
-import io.netty.channel.local.LocalServerChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.transport.Services;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,16 +39,16 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger LOGGER = LoggerFactory.getLogger(WarmUp.class);
     private static final String PUT = "{\"key\": \"a2V5\", \"value\": \"dmFsdWU=\"}";
-    private static final long PATIENCE_SECONDS = 5;
+    private static final int BYTES_MAX = 8 << 10;
     private static final long CACHE_BYTES = 4 << 10;
 
     private WarmUp() {}
 
-    /** Blocks until the put is answered, or for five seconds. A failure only leaves the work to the first client. */
+    /** Runs the put on this thread. A failure only leaves the work to the first client. */
     public static void run() {
         try {
             put();
-        } catch (IOException | StatusRuntimeException failed) {
+        } catch (IOException failed) {
             LOGGER.debug("the warm-up has failed", failed);
         }
     }
@@ -55,36 +57,62 @@ public final class WarmUp {
     static String put() throws IOException {
         GatewayRoute route = Objects.requireNonNull(Gateway.route("/v3/kv/put"));
         PutRequest request = (PutRequest) route.parse(PUT);
-        // Applications that embed a member may bring Netty 4.1, which has no successor of this class.
-        @SuppressWarnings("deprecation")
-        EventLoopGroup loop = new DefaultEventLoopGroup(1,
-                new DefaultThreadFactory("warm-up", true));
+        return route.print(call(request));
+    }
+
+    private static PutResponse call(PutRequest request) throws IOException {
+        ByteBuf answer = Unpooled.buffer();
+        Http2ConnectionHandler codec = new Http2ConnectionHandlerBuilder().server(false)
+                .frameListener(new Http2FrameAdapter() {
+                    @Override
+                    public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data,
+                            int padding, boolean isLast) {
+                        answer.writeBytes(data);
+                        return 0;
+                    }
+                }).build();
+        EmbeddedChannel client = new EmbeddedChannel(codec);
+        EmbeddedChannel server = new EmbeddedChannel();
         try {
-            return route.print(call(request, loop));
+            server().addTo(server.pipeline());
+            send(request, codec.encoder(), client.pipeline().context(codec));
+            carry(client, server);
+            carry(server, client);
+            if (!answer.isReadable()) {
+                throw new IOException("the put has got no answer");
+            }
+            return PutResponse.parseFrom(answer.skipBytes(1 + Integer.BYTES).nioBuffer());
         } finally {
-            boolean ignored = loop.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS)
-                    .awaitUninterruptibly(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            client.finishAndReleaseAll();
+            server.finishAndReleaseAll();
         }
     }
 
-    private static PutResponse call(PutRequest request, EventLoopGroup loop) throws IOException {
-        // All members in a JVM share the names of these addresses.
-        LocalAddress address = new LocalAddress(UUID.randomUUID().toString());
-        // A connection in memory has no keep-alive, and Netty would warn of that.
-        Server server = NettyServerBuilder.forAddress(address)
-                .channelType(LocalServerChannel.class).bossEventLoopGroup(loop)
-                .workerEventLoopGroup(loop).withChildOption(ChannelOption.SO_KEEPALIVE, null)
-                .directExecutor().addService(new Puts()).build().start();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(address)
-                .channelType(io.netty.channel.local.LocalChannel.class, LocalAddress.class)
-                .eventLoopGroup(loop).withOption(ChannelOption.SO_KEEPALIVE, null).directExecutor()
-                .usePlaintext().build();
-        try {
-            return KVGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).put(request);
-        } finally {
-            channel.shutdownNow();
-            server.shutdownNow();
+    private static Http2Server server() {
+        GatedRegistry registry = new GatedRegistry();
+        registry.open(List.of(new Puts()), List.of());
+        var services = new Services(registry, Services.UNTRACED);
+        Duration never = Duration.ZERO;
+        return new Http2Server(1, BYTES_MAX, 0, never, new Http2Server.Calls(services, BYTES_MAX,
+                new HeaderMemory(), new Pings.Times(never, never, never)), null);
+    }
+
+    private static void send(PutRequest request, Http2ConnectionEncoder encoder,
+            ChannelHandlerContext context) {
+        Http2Headers headers = new DefaultHttp2Headers().method("POST").scheme("http")
+                .path("/" + KVGrpc.getPutMethod().getFullMethodName())
+                .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc");
+        ByteBuf message = Unpooled.buffer().writeByte(0).writeInt(request.getSerializedSize())
+                .writeBytes(request.toByteArray());
+        var unusedHeaders = encoder.writeHeaders(context, 1, headers, 0, false,
+                context.newPromise());
+        var unusedData = encoder.writeData(context, 1, message, 0, true, context.newPromise());
+    }
+
+    private static void carry(EmbeddedChannel from, EmbeddedChannel to) {
+        from.flush();
+        while (!from.outboundMessages().isEmpty()) {
+            to.writeInbound(from.<ByteBuf>readOutbound());
         }
     }
 

@@ -9,6 +9,7 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.member.LocalMember;
 
@@ -60,8 +61,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
                 (ServerCallStreamObserver<WatchResponse>) out, access, streams, memory,
-                answers.reset().map(
-                        fields -> WatchResponse.newBuilder().setUnknownFields(fields).build()));
+                new AnswerStream<>(answers, out, WatchResponse.getDefaultInstance())::reset);
         return stream.requests();
     }
 

@@ -57,7 +57,7 @@ final class WatchStream implements WatchMemory.Holder {
     private final AccessGuard access;
     private final WatchStreams all;
     private final WatchMemory memory;
-    private final Optional<WatchResponse> reset;
+    private final Runnable reset;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     /** The number of handled requests for which the client has not yet been allowed to send new ones. */
     private int handled;
@@ -68,7 +68,7 @@ final class WatchStream implements WatchMemory.Holder {
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
             ServerCallStreamObserver<WatchResponse> out, AccessGuard access,
-            WatchStreams all, WatchMemory memory, Optional<WatchResponse> reset) {
+            WatchStreams all, WatchMemory memory, Runnable reset) {
         this.memory = memory;
         this.reset = reset;
         this.member = member;
@@ -256,12 +256,12 @@ final class WatchStream implements WatchMemory.Holder {
     /* The reset drops the messages that wait for the client. Calls without a client port cannot be reset, and get the error instead. */
     @Override
     public void cut() {
-        reset.ifPresent(this::write);
         if (closed) {
             return;
         }
         close();
         try {
+            reset.run();
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
         } catch (RuntimeException gone) {
             LOGGER.debug("watch stream ended", gone);

@@ -4,9 +4,8 @@ package io.jangada.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
+import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -21,6 +20,8 @@ import io.jangada.api.mvcc.KeyValue;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.grpc.ResponseBudget;
+import io.jangada.server.internal.transport.LocalCall;
+import io.jangada.server.internal.transport.Services;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -37,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests streams of a service that always has more to send, on an event loop that the test runs step by step. */
 class GatewayCallTest {
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
-    private final CallOptions options = CallOptions.DEFAULT.withExecutor(loop::add);
+    private final LocalCall.Origin origin = new LocalCall.Origin(new Metadata(), null, loop::add,
+            Context::withCancellation);
     private final Endless service = new Endless();
     private final Sink sink = new Sink();
     private static final ByteString LARGE = ByteString.copyFrom(new byte[300 << 10]);
@@ -46,12 +48,7 @@ class GatewayCallTest {
     private final GatedRegistry registry = new GatedRegistry();
     private final ResponseBudget budget = new ResponseBudget(1 << 20);
     private final LocalChannel services = new LocalChannel(registry,
-            new ServerStreamTracer.Factory() {
-                @Override
-                public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                    return new ServerStreamTracer() {};
-                }
-            }, budget);
+            Services.UNTRACED, budget);
     private final GatewayRoute route = Objects.requireNonNull(
             GatewayRoutes.all().get("/v3/watch"));
 
@@ -66,7 +63,7 @@ class GatewayCallTest {
 
     @Test
     void serviceWaitsForAClientThatDoesNotRead() {
-        GatewayCall call = GatewayCall.start(services, options, route, new Metadata(), sink);
+        GatewayCall call = new GatewayCall(services, origin, route, sink);
         sink.writable = false;
         run();
         assertThat(sink.messages).hasSize(1);
@@ -82,7 +79,7 @@ class GatewayCallTest {
 
     @Test
     void serviceLearnsThatTheClientIsGone() {
-        GatewayCall call = GatewayCall.start(services, options, route, new Metadata(), sink);
+        GatewayCall call = new GatewayCall(services, origin, route, sink);
         sink.writable = false;
         run();
         call.cancel();
@@ -94,7 +91,7 @@ class GatewayCallTest {
     @Test
     void everyRequestOfABodyIsSent() {
         sink.writable = false;
-        GatewayCall call = GatewayCall.start(services, options, route, new Metadata(), sink);
+        GatewayCall call = new GatewayCall(services, origin, route, sink);
         call.send("{\"create_request\":{}}\n{\"cancel_request\":{\"watch_id\":3}} {}");
         call.halfClose();
         run();
@@ -106,7 +103,7 @@ class GatewayCallTest {
     @ValueSource(strings = {"{\"create_request\":{}} nonsense}", "[", "{\"create_request\":7}"})
     void malformedRequestEndsTheCall(String text) {
         sink.writable = false;
-        GatewayCall call = GatewayCall.start(services, options, route, new Metadata(), sink);
+        GatewayCall call = new GatewayCall(services, origin, route, sink);
         call.send(text.equals("[") ? text.repeat(100_000) : text);
         run();
         assertThat(sink.failure).isEqualTo(Status.Code.INVALID_ARGUMENT);
@@ -117,7 +114,7 @@ class GatewayCallTest {
     @Test
     void largeAnswerIsSentInPartsAndCountedUntilItIsSent() throws Exception {
         GatewayRoute range = Objects.requireNonNull(GatewayRoutes.all().get("/v3/kv/range"));
-        GatewayCall call = GatewayCall.start(services, options, range, new Metadata(), sink);
+        GatewayCall call = new GatewayCall(services, origin, range, sink);
         call.send("{}");
         run();
         assertThat(budget.pendingBytes()).isGreaterThan(LARGE.size());
@@ -135,7 +132,7 @@ class GatewayCallTest {
     void rangeRefusedForOverloadIsNotRetriedAsAStream() throws Exception {
         GatewayRoute range = Objects.requireNonNull(GatewayRoutes.all().get("/v3/kv/range"));
         isBusy = true;
-        GatewayCall.start(services, options, range, new Metadata(), sink).send("{}");
+        new GatewayCall(services, origin, range, sink).send("{}");
         while (sink.failure == null && !sink.ended) {
             loop.take().run();
         }

@@ -56,7 +56,7 @@ class WatchStreamTest {
                 () -> 0, () -> 0, new SplittableRandom(1)),
                 (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
-                client, access, streams, new WatchMemory(loop, 1 << 20), Optional.empty())
+                client, access, streams, new WatchMemory(loop, 1 << 20), () -> {})
                 .requests();
     }
 

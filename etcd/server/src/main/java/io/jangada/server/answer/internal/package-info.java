@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Splices long answers into HTTP/2 streams, below gRPC (ADR 10). This is no API, and may change in any release.
+ * Gives services their client's stream, for long answers and resets (ADR 10). This is no API, and may change in any release.
+ *
+ * <p>A member needs only {@code AnswerStream} and {@code ForwardingFlow}. The other classes keep a released use working: {@code
+ * ClientPortNegotiator} in gRPC's own server. They splice long answers into the frames below gRPC:
  *
  * <ol>
  * <li>{@code LongAnswerWriter} sees gRPC write a placeholder. Only the prefix goes on, with the length of the true answer.

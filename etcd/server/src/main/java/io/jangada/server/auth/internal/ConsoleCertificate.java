@@ -2,11 +2,7 @@
 package io.jangada.server.auth.internal;
 
 import io.grpc.Context;
-import io.grpc.Contexts;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -37,18 +33,11 @@ public final class ConsoleCertificate {
         headers.put(HEADER, name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The interceptor for calls within the process: it trusts the name that {@link #tell} wrote. Never use it for calls from a network. */
-    public static ServerInterceptor told() {
-        return new ServerInterceptor() {
-            @Override
-            public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call,
-                    Metadata headers, ServerCallHandler<A, B> next) {
-                byte[] name = headers.get(HEADER);
-                return name == null
-                        ? next.startCall(call, headers)
-                        : Contexts.interceptCall(Context.current().withValue(NAME,
-                                new String(name, StandardCharsets.UTF_8)), call, headers, next);
-            }
-        };
+    /** The context of a call within the process: it trusts the name that {@link #tell} wrote. Never use it for calls from a network. */
+    public static Context told(Context context, Metadata headers) {
+        byte[] name = headers.get(HEADER);
+        return name == null
+                ? context
+                : context.withValue(NAME, new String(name, StandardCharsets.UTF_8));
     }
 }

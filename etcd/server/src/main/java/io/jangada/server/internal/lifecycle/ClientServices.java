@@ -74,7 +74,7 @@ final class ClientServices implements AutoCloseable {
      * @param leader answers questions that only the leader can answer
      * @param corrupt stops a member with a CORRUPT alarm from serving
      * @param standby refuses some calls while the cluster is a standby
-     * @param answers the long answers on their way to the client ports
+     * @param answers only gRPC's own server would use them
      * @param budget limits the memory for answers
      * @param corruption has the hashes of compacted history
      * @param peers asks the other members

@@ -1,14 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.ports;
 
-import io.grpc.Server;
 import io.grpc.ServerStreamTracer;
-import io.grpc.netty.NettyServerBuilder;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.StartException;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.grpc.GatedRegistry;
@@ -19,13 +16,11 @@ import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.internal.Loggers;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -34,11 +29,6 @@ import org.slf4j.Logger;
  * connections as soon as they are open; the registry decides what is served by then. One thread opens and closes them.
  */
 public final class ClientPorts implements AutoCloseable {
-    /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
-    private static final int OVERHEAD_BYTES = 512 << 10;
-    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
-    private static final int METADATA_BYTES_MAX = 16 << 20;
-
     private static final Logger LOGGER = Loggers.named("ClientPorts");
 
     private final ServerConfig config;
@@ -47,7 +37,7 @@ public final class ClientPorts implements AutoCloseable {
     private final ServerStreamTracer.Factory metrics;
     private final HttpSite site;
     private final @Nullable TlsContexts tls;
-    private final List<Server> servers = new ArrayList<>();
+    private final List<HttpListener> servers = new ArrayList<>();
     private final List<Listening> listening = new ArrayList<>();
     private final List<HttpListener> listeners = new ArrayList<>();
     private final List<InetSocketAddress> clientAddresses = new ArrayList<>();
@@ -89,19 +79,18 @@ public final class ClientPorts implements AutoCloseable {
                 continue;
             }
             Listening at = Listening.at(url);
-            Server server = serverAt(url, at);
             try {
                 at.clear();
-                server.start();
+                servers.add(
+                        negotiator(url).listen(netty, at.channel(), at.address(), config, metrics));
             } catch (IOException busy) {
                 throw new StartException("cannot listen on client URL " + url + ": "
                         + BindReason.of(busy), busy);
             }
             listening.add(at);
-            servers.add(server);
-            if (!url.isSocket()) {
+            if (servers.getLast().address() instanceof InetSocketAddress bound) {
                 clientAddresses
-                        .add(new InetSocketAddress(url.hostPort().host(), server.getPort()));
+                        .add(new InetSocketAddress(url.hostPort().host(), bound.getPort()));
             }
         }
         openHttp("--listen-client-http-urls", config.http().listenClientHttpUrls(),
@@ -164,32 +153,6 @@ public final class ClientPorts implements AutoCloseable {
         return new InetSocketAddress(at.host(), at.port());
     }
 
-    private Server serverAt(ServerUrl url, Listening at) {
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(at.address())
-                .bossEventLoopGroup(netty).workerEventLoopGroup(netty).channelType(at.channel())
-                .directExecutor().fallbackHandlerRegistry(registry).addStreamTracerFactory(metrics)
-                .maxInboundMessageSize(config.maxRequestBytes() + OVERHEAD_BYTES)
-                .maxInboundMetadataSize(METADATA_BYTES_MAX)
-                .maxConcurrentCallsPerConnection(config.maxConcurrentStreams())
-                .permitKeepAliveTime(config.grpcKeepaliveMinTime().toMillis(),
-                        TimeUnit.MILLISECONDS)
-                .permitKeepAliveWithoutCalls(true).protocolNegotiator(negotiator(url));
-        if (!config.grpcKeepaliveInterval().isZero()) {
-            builder.keepAliveTime(config.grpcKeepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
-                    .keepAliveTimeout(config.grpcKeepaliveTimeout().isZero()
-                            ? Long.MAX_VALUE
-                            : config.grpcKeepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
-        }
-        if (url.isSocket()) { // Has no such option, of which Netty would warn at each connection.
-            builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
-        }
-        if (config.limits().streamResetsMax() > 0) {
-            builder.maxRstFramesPerWindow(config.limits().streamResetsMax(),
-                    ClientLimits.RESETS_SECONDS);
-        }
-        return builder.build();
-    }
-
     private ClientPortNegotiator negotiator(ServerUrl url) {
         ClientPortNegotiator negotiator = ClientPortNegotiator.grpc(connections,
                 config.maxConcurrentStreams(), config.limits().stallTimeout(), answers,
@@ -214,8 +177,8 @@ public final class ClientPorts implements AutoCloseable {
     public void close() {
         site.close();
         listeners.reversed().forEach(HttpListener::close);
+        servers.reversed().forEach(HttpListener::close);
         connections.cutOff();
-        servers.reversed().forEach(Server::shutdownNow);
         listening.forEach(Listening::forget);
     }
 }

@@ -1,0 +1,104 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.http;
+
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.testing.integration.AbstractInteropTest;
+import io.grpc.testing.integration.TestServiceImpl;
+import io.jangada.network.tcp.NettyLoops;
+import io.jangada.server.OneMember;
+import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.transport.Services;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs gRPC's own interoperability tests, with its client and its test service, against a client port. */
+@Tag("thorough")
+class GrpcInteropTest {
+    private final EventLoopGroup loops = NettyLoops.create(1, new DefaultThreadFactory("interop"));
+    private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(2);
+    private final HttpListener port;
+    private final AbstractInteropTest cases = new AbstractInteropTest() {
+        @Override
+        protected ManagedChannelBuilder<?> createChannelBuilder() {
+            return NettyChannelBuilder.forAddress(port.address()).usePlaintext()
+                    .flowControlWindow(TEST_FLOW_CONTROL_WINDOW)
+                    .maxInboundMessageSize(MAX_MESSAGE_SIZE);
+        }
+
+        @Override
+        protected boolean metricsExpected() {
+            return false;
+        }
+
+        @Override
+        protected int operationTimeoutMillis() {
+            return 60_000;
+        }
+    };
+
+    GrpcInteropTest(@TempDir Path folder) throws Exception {
+        GatedRegistry registry = new GatedRegistry();
+        registry.open(List.of(new TestServiceImpl(timers)), TestServiceImpl.interceptors());
+        port = ClientPortNegotiator
+                .grpc(new ConnectionLimit(10), 100, Duration.ZERO,
+                        new LongAnswers(new SecureRandom(), sent -> {}), registry)
+                .listen(loops,
+                        NettyLoops.usesEpoll()
+                                ? EpollServerSocketChannel.class
+                                : NioServerSocketChannel.class,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        OneMember.config(folder).maxRequestBytes(10 << 20).build(),
+                        Services.UNTRACED);
+        cases.setUp();
+    }
+
+    @AfterEach
+    void close() {
+        cases.tearDown();
+        port.close();
+        timers.shutdownNow();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"emptyUnary", "emptyUnaryWithRetriableStream", "largeUnary",
+        "serverCompressedUnary", "serverStreaming", "clientStreaming",
+        "serverCompressedStreaming", "pingPong", "emptyStream", "cancelAfterBegin",
+        "cancelAfterFirstResponse", "fullDuplexCallShouldSucceed",
+        "halfDuplexCallShouldSucceed", "serverStreamingShouldBeFlowControlled", "veryLargeRequest",
+        "veryLargeResponse", "exchangeMetadataUnaryCall",
+        "exchangeMetadataStreamingCall", "deadlineNotExceeded", "deadlineExceeded",
+        "deadlineExceededServerStreaming", "deadlineInPast",
+        "maxInboundSize_exact", "maxInboundSize_tooBig", "gracefulShutdown", "customMetadata",
+        "statusCodeAndMessage", "specialStatusMessage",
+        "unimplementedMethod", "unimplementedService", "timeoutOnSleepingServer"})
+    void casePasses(String name) throws Exception {
+        AbstractInteropTest.class.getMethod(name).invoke(cases);
+    }
+
+    /* Without the probe: gRPC's test service cannot see whether a request was compressed. */
+    @Test
+    void requestsMayBeCompressed() throws Exception {
+        cases.clientCompressedUnary(false);
+        cases.clientCompressedStreaming(false);
+    }
+}

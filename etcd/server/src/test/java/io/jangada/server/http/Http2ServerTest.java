@@ -1,0 +1,422 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import io.grpc.Context;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.transport.Services;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends single frames to a connection in memory, and watches both the service's events and the frames that return. In virtual time. */
+class Http2ServerTest {
+    private static final int MESSAGE_BYTES_MAX = 100_000;
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final String WATCH = "/etcdserverpb.Watch/Watch";
+    private static final String RANGE = "/etcdserverpb.KV/Range";
+
+    private final List<String> events = new ArrayList<>();
+    private final List<String> frames = new ArrayList<>();
+    private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
+    private final EmbeddedChannel server = new EmbeddedChannel();
+    private final Http2ConnectionHandler codec = new Http2ConnectionHandlerBuilder().server(false)
+            .frameListener(new Client()).build();
+    private final EmbeddedChannel client = new EmbeddedChannel(codec);
+    private final ChannelHandlerContext context = client.pipeline().context(codec);
+    private final List<Served> calls = new ArrayList<>();
+    private int wanted = Integer.MAX_VALUE;
+    private boolean reads = true;
+
+    private record Served(ServerCall<BytesValue, BytesValue> call, Context context) {}
+
+    Http2ServerTest() {
+        var services = new Services(new HandlerRegistry() {
+            @Override
+            public ServerMethodDefinition<?, ?> lookupMethod(String name,
+                    @Nullable String authority) {
+                var marshaller = ProtoUtils.marshaller(BytesValue.getDefaultInstance());
+                return ServerMethodDefinition.create(
+                        MethodDescriptor.newBuilder(marshaller, marshaller).setFullMethodName(name)
+                                .setType(WATCH.endsWith(name)
+                                        ? MethodType.BIDI_STREAMING
+                                        : MethodType.UNARY)
+                                .build(),
+                        (call, headers) -> serve(call));
+            }
+        }, Services.UNTRACED);
+        server.freezeTime();
+        server.config().setAllocator(memory);
+        new Http2Server(10, 8 << 10, 0, MINUTE,
+                new Http2Server.Calls(services, MESSAGE_BYTES_MAX, new HeaderMemory(),
+                        new Pings.Times(Duration.ofHours(1), Duration.ofHours(2), MINUTE)),
+                null).addTo(server.pipeline());
+        exchange();
+    }
+
+    @AfterEach
+    void closingEndsEachCallOnceAndFreesItsMemory() {
+        server.unsafe().close(server.newPromise());
+        server.finishAndReleaseAll();
+        client.releaseOutbound();
+        assertThat(events).filteredOn(event -> event.equals("cancel") || event.equals("complete"))
+                .hasSameSizeAs(calls);
+        assertThat(calls).allMatch(served -> served.context.isCancelled());
+        assertThat(memory.metric().usedDirectMemory()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 7, 1_000, 16_000})
+    void messagesMayBeCutAnywhere(int frameBytes) {
+        begin(1, headers(WATCH));
+        ByteBuf all = Unpooled.copiedBuffer(message(3), message(0), message(2_000), message(1));
+        while (all.isReadable()) {
+            send(1, all.readRetainedSlice(Math.min(frameBytes, all.readableBytes())),
+                    !all.isReadable());
+        }
+        assertThat(events).containsExactly("ready", "request 3", "request 0", "request 2000",
+                "request 1", "half close");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"identity, 00000186a1, 8 gRPC message exceeds maximum size 100000: 100001",
+        "identity, 00ffffffff, 8 gRPC message exceeds",
+        "identity, 000000, 13 the stream ends inside",
+        "identity, 00000000020a, 13 the stream ends inside", "identity, 0100000000, 13 the flag 1",
+        "gzip, 0200000000, 13 the flag 2", "gzip, 010000000100, 13 the compressed message",
+        "identity, 0000000001ff, 13 Invalid protobuf"})
+    void badMessageEndsOnlyItsCall(String encoding, String hex, String status) {
+        begin(1, headers(RANGE).set("grpc-encoding", encoding));
+        send(1, Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)), true);
+        assertThat(frames).singleElement().asString().startsWith("end " + status);
+        assertThat(events).containsExactly("ready", "cancel");
+        assertThat(server.isOpen()).isTrue();
+    }
+
+    @Test
+    void limitHoldsForTheDecompressedMessage() throws IOException {
+        ByteBuf zipped = Unpooled.buffer().writeByte(1).writeInt(0);
+        try (var out = new GZIPOutputStream(new ByteBufOutputStream(zipped))) {
+            value(MESSAGE_BYTES_MAX).writeTo(out);
+        }
+        begin(1, headers(RANGE).set("grpc-encoding", "gzip"));
+        send(1, zipped.setInt(1, zipped.readableBytes() - 5), true);
+        assertThat(frames)
+                .containsExactly("end 8 Decompressed gRPC message exceeds maximum size 100000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"grpc-timeout, soon, 13 invalid grpc-timeout: soon",
+        "grpc-encoding, zstd, 12 grpc-encoding zstd", "a-bin, ?, 13 the header a-bin",
+        ":method, GET, 13 the method GET", "content-type, text/plain, 13 this port",
+        ":path, x, 12 the path", "grpc-timeout, 0n, 4 context deadline"})
+    void badHeaderReachesNoService(String name, String value, String status) {
+        begin(1, headers(RANGE).set(name, value));
+        send(1, message(1), true);
+        assertThat(frames).singleElement().asString().startsWith("end " + status);
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void requestsWaitAtTheClientUntilTheServiceAsksAndHoldUpNoOtherCall() {
+        wanted = 0;
+        begin(1, headers(WATCH));
+        IntStream.range(0, 100).forEach(i -> send(1, message(50_000), false));
+        assertThat(memory.metric().usedDirectMemory()).isBetween(1L,
+                2L * Http2Server.STREAM_WINDOW_BYTES);
+        wanted = 1;
+        begin(3, headers(WATCH));
+        send(3, message(7), false);
+        assertThat(events).containsExactly("ready", "ready", "request 7");
+
+        calls.getFirst().call.request(99);
+        exchange();
+        assertThat(events).filteredOn("request 50000"::equals).hasSize(99);
+    }
+
+    @Test
+    void serviceIsReadyAgainWhenTheClientHasRead() {
+        var call = answering(WATCH).call;
+        call.sendMessage(value(200_000));
+        assertThat(call.isReady()).isFalse();
+        exchange();
+        assertThat(call.isReady()).isTrue();
+        assertThat(events).containsExactly("ready", "ready");
+    }
+
+    @Test
+    void deadlineEndsACallWhoseClientDoesNot() {
+        begin(1, headers(WATCH).set("grpc-timeout", "50S"));
+        pass(MINUTE);
+        assertThat(frames).containsExactly("end 4 context deadline exceeded");
+        assertThat(events).endsWith("cancel");
+    }
+
+    @Test
+    void resetDropsTheUnreadMessages() {
+        reads = false;
+        Served served = answering(WATCH);
+        served.call.sendMessage(value(200_000));
+        exchange();
+        AnswerStream.TRANSPORT.get(served.context).reset();
+        served.call.sendMessage(value(200_000));
+        exchange();
+        assertThat(frames).containsExactly("reset 2");
+        assertThat(memory.metric().usedDirectMemory()).isZero();
+    }
+
+    @Test
+    void longAnswerEndsAfterItsLastPart() {
+        Queue<Consumer<ByteString>> asked = beginLongAnswer();
+        givePart(asked, 100_000);
+        assertThat(frames).isEmpty();
+        givePart(asked, 100_000);
+        assertThat(frames).containsExactly("end 0 null");
+        assertThat(events).endsWith("complete");
+        assertThat(asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 200_001})
+    void partThatDoesNotFitResetsTheStream(int bytes) {
+        givePart(beginLongAnswer(), bytes);
+        assertThat(frames).containsExactly("reset 2");
+    }
+
+    @Test
+    void unreadLongAnswerGetsNoFurtherPartAndIsDropped() {
+        reads = false;
+        Queue<Consumer<ByteString>> asked = beginLongAnswer();
+        givePart(asked, 100_000);
+        pass(MINUTE);
+        pass(MINUTE);
+        assertThat(asked).isEmpty();
+        assertThat(frames).containsExactly("reset 2");
+    }
+
+    @Test
+    void clientMayPingOftenOnlyWhileItGetsAnswers() {
+        var call = answering(WATCH).call;
+        for (int i = 0; i < 10; i++) {
+            call.sendMessage(value(1));
+            exchange();
+            ping();
+        }
+        ping();
+        ping();
+        assertThat(frames).isEmpty();
+        ping();
+        assertThat(frames).containsExactly("go away too_many_pings");
+    }
+
+    @Test
+    void silentClientStaysOnlyIfItAnswersPings() {
+        pass(Duration.ofHours(2));
+        pass(MINUTE);
+        assertThat(frames).containsExactly("ping");
+        assertThat(server.isOpen()).isTrue();
+        for (Duration silence : List.of(Duration.ofHours(2), MINUTE)) {
+            server.advanceTimeBy(silence.toNanos(), TimeUnit.NANOSECONDS);
+            server.runPendingTasks();
+        }
+        assertThat(server.isOpen()).isFalse();
+    }
+
+    @Test
+    void shortAnswerIsOneWrite() {
+        var call = answering(RANGE).call;
+        call.sendMessage(value(1));
+        call.close(Status.OK, new Metadata());
+        server.runPendingTasks();
+        assertThat(server.outboundMessages()).hasSize(1);
+    }
+
+    private ServerCall.Listener<BytesValue> serve(ServerCall<BytesValue, BytesValue> call) {
+        calls.add(new Served(call, Context.current()));
+        call.request(wanted);
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(BytesValue request) {
+                events.add("request " + request.getValue().size());
+            }
+
+            @Override
+            public void onHalfClose() {
+                events.add("half close");
+            }
+
+            @Override
+            public void onReady() {
+                events.add("ready");
+            }
+
+            @Override
+            public void onCancel() {
+                events.add("cancel");
+            }
+
+            @Override
+            public void onComplete() {
+                events.add("complete");
+            }
+        };
+    }
+
+    private Served answering(String path) {
+        begin(1, headers(path));
+        calls.getFirst().call.sendHeaders(new Metadata());
+        return calls.getFirst();
+    }
+
+    private Queue<Consumer<ByteString>> beginLongAnswer() {
+        Queue<Consumer<ByteString>> asked = new ArrayDeque<>();
+        Served served = answering(RANGE);
+        send(1, message(0), true);
+        AnswerStream.TRANSPORT.get(served.context).replaceMessage(new LongAnswer() {
+            @Override
+            public int bytes() {
+                return 200_000;
+            }
+
+            @Override
+            public void next(Consumer<ByteString> part) {
+                asked.add(part);
+            }
+        });
+        served.call.sendMessage(value(0));
+        served.call.close(Status.OK, new Metadata());
+        exchange();
+        return asked;
+    }
+
+    private void givePart(Queue<Consumer<ByteString>> asked, int bytes) {
+        asked.remove().accept(value(bytes).getValue());
+        exchange();
+        pass(Duration.ofNanos(1));
+    }
+
+    private static Http2Headers headers(String path) {
+        return new DefaultHttp2Headers().method("POST").scheme("http").path(path)
+                .set("content-type", "application/grpc+proto");
+    }
+
+    private static BytesValue value(int bytes) {
+        return BytesValue.of(ByteString.copyFrom(new byte[bytes]));
+    }
+
+    private static ByteBuf message(int valueBytes) {
+        byte[] encoded = value(valueBytes).toByteArray();
+        return Unpooled.buffer().writeByte(0).writeInt(encoded.length).writeBytes(encoded);
+    }
+
+    private void begin(int stream, Http2Headers headers) {
+        var ignored = codec.encoder().writeHeaders(context, stream, headers, 0, false,
+                context.newPromise());
+        exchange();
+    }
+
+    private void send(int stream, ByteBuf data, boolean isLast) {
+        var ignored = codec.encoder().writeData(context, stream, data, 0, isLast,
+                context.newPromise());
+        exchange();
+    }
+
+    private void ping() {
+        var ignored = codec.encoder().writePing(context, false, 1, context.newPromise());
+        exchange();
+    }
+
+    private void pass(Duration time) {
+        server.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
+        exchange();
+    }
+
+    private void exchange() {
+        client.flush();
+        server.runPendingTasks();
+        while (carry(client, server) + carry(server, client) > 0 || server.hasPendingTasks()) {
+            server.runPendingTasks();
+        }
+    }
+
+    private static int carry(EmbeddedChannel from, EmbeddedChannel to) {
+        int count = 0;
+        for (; to.isOpen() && !from.outboundMessages().isEmpty(); count++) {
+            ByteBuf bytes = from.readOutbound();
+            to.writeInbound(Unpooled.copiedBuffer(bytes));
+            bytes.release();
+        }
+        return count;
+    }
+
+    private final class Client extends Http2FrameAdapter {
+        @Override
+        public int onDataRead(ChannelHandlerContext ignored, int stream, ByteBuf data, int padding,
+                boolean isLast) {
+            return reads ? data.readableBytes() : 0;
+        }
+
+        @Override
+        public void onHeadersRead(ChannelHandlerContext ignored, int stream, Http2Headers headers,
+                int dependency, short weight, boolean isExclusive,
+                int padding, boolean isLast) {
+            if (isLast) {
+                frames.add("end " + headers.get("grpc-status") + " " + headers.get("grpc-message"));
+            }
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext ignored, int stream, long code) {
+            frames.add("reset " + code);
+        }
+
+        @Override
+        public void onPingRead(ChannelHandlerContext ignored, long data) {
+            frames.add("ping");
+        }
+
+        @Override
+        public void onGoAwayRead(ChannelHandlerContext ignored, int lastStream, long code,
+                ByteBuf reason) {
+            frames.add("go away " + reason.toString(StandardCharsets.UTF_8));
+        }
+    }
+}
