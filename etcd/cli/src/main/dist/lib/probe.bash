@@ -4,9 +4,10 @@
 # have their own class data and fewer jars. A call with TLS needs the usual ones.
 # shellcheck disable=SC2034,SC2154 # jvm.bash sets home and java_version, and launch.bash uses the results.
 
-# Succeeds if the arguments are such a call. In doubt it fails.
+# Succeeds if the arguments are such a call, and sets words to its command. In doubt it fails.
 is_probe() {
-  local word words="" is_value=false
+  local word is_value=false
+  words=""
   for word in "$@"; do
     if [[ $word == -* ]]; then
       if [[ $word == *=* || $word == --hex ]]; then is_value=false; else is_value=true; fi
@@ -39,10 +40,24 @@ prepare_probe() {
   # The call ends before most compiled code would pay off. The same holds for the classes that the JVM generates for reflection.
   options+=(-XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true)
   options+=(-Dio.netty.allocator.type=unpooled) # One request needs no pools of buffers.
-  if [ "$1" != train-probe ] && may_use_tls "$@"; then return; fi
+  if [[ $1 != train-* ]] && may_use_tls "$@"; then return; fi
   recorded=probe
   libraries=""
   for jar in "$home"/lib/{jangada,grpc,netty,jctools,guava,failureaccess,gson,perfmark,protobuf-java,picocli,logback,slf4j,jul}-*.jar; do
     [[ ${jar##*/} == grpc-services-* ]] || libraries+=$jar:
   done
+}
+
+# Ends the script if a small client finds all endpoints healthy. That client knows no users and no Unix sockets.
+try_quick_health() {
+  local status=0
+  [[ $words == " endpoint health" && -z ${ETCDCTL_USER:-}${JANGADA_USER:-}${ETCDCTL_AUTH_JWT_TOKEN:-}${JANGADA_AUTH_JWT_TOKEN:-} ]] || return 0
+  case " $* ${ETCDCTL_ENDPOINTS:-} ${JANGADA_ENDPOINTS:-}" in
+    *" --user"* | *" --auth-"* | *unix:*) return 0 ;;
+  esac
+  (
+    use_class_data health
+    run io.jangada.cli.client.QuickHealth "$@"
+  ) || status=$?
+  [ "$status" = 75 ] || exit "$status" # See QuickHealth.UNDECIDED.
 }

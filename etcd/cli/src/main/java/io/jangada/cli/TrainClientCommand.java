@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@link TrainCommand}
- * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} in a process of its own.
+ * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} and {@link io.jangada.cli.client.QuickHealth}, each in a process of its own.
  */
 @Command(name = "train-client", hidden = true)
 final class TrainClientCommand implements Callable<Integer> {
@@ -36,12 +36,12 @@ final class TrainClientCommand implements Callable<Integer> {
         run("get", "key", "--endpoints", tlsEndpoint, "--cacert", certificate, "--cert",
                 certificate, "--key", keyFolder + "/key.pem");
         run("endpoint", "health", "--endpoints", tlsEndpoint, "--cacert", certificate);
-        return trainProbe();
+        return train("train-probe") == 0 ? train("train-health") : 1;
     }
 
-    private static int trainProbe() throws IOException, InterruptedException {
+    private static int train(String command) throws IOException, InterruptedException {
         Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
-        return new ProcessBuilder(program.toString(), "train-probe").inheritIO().start().waitFor();
+        return new ProcessBuilder(program.toString(), command).inheritIO().start().waitFor();
     }
 
     private static void run(String... command) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class LauncherProbeTest {
     @ValueSource(strings = {"etcdctl endpoint health", "jangada get k", "etcdctl --hex put k v",
         "etcdctl --endpoints http://a:1 --command-timeout=1s endpoint -w json health"})
     void callWithoutTlsIsAProbe(String call) {
+        launcher.with("THEN", "exit 75"); // The first attempt of "endpoint health" stays undecided.
         assertThat(command(call)).contains("probe-25.aot").doesNotContain("bcpkix");
     }
 
@@ -44,6 +46,20 @@ class LauncherProbeTest {
         launcher.with(variable, "https://a:1");
 
         assertThat(command("etcdctl get k")).contains("bcpkix");
+    }
+
+    @Test
+    void healthyEndpointNeedsOnlyTheSmallClient() {
+        launcher.options("jangada", "train-health");
+        assertThat(command("etcdctl endpoint health")).contains("health-25.aot", "QuickHealth")
+                .doesNotContain("probe-25.aot", "cli.Main");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl --user=a:b endpoint health",
+        "etcdctl --endpoints=unix://a endpoint health", "etcdctl get health"})
+    void callThatTheSmallClientCannotMakeStartsOneJvm(String call) {
+        assertThat(command(call)).contains("cli.Main").doesNotContain("QuickHealth");
     }
 
     private String command(String call) {

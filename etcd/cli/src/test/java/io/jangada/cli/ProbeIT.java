@@ -48,6 +48,15 @@ class ProbeIT {
         }
     }
 
+    @Test
+    void healthyEndpointNeedsNoChannel() throws Exception {
+        try (var server = new ServerHere(folder.resolve("data"))) {
+            assertThat(classLog(server, "endpoint health"))
+                    .anyMatch(line -> line.contains("client.SmallConnection source: shared"))
+                    .noneMatch(line -> line.contains("Initializing 'io/netty/"));
+        }
+    }
+
     /* picocli builds each command that an argument names, so the probe's jars must do for all of them. */
     @Test
     void unusualCallWorksWithTheJarsOfAProbe() {

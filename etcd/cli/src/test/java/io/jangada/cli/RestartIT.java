@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("program")
 class RestartIT {
     /** JDK 25 loads all recorded classes, and each thousand takes about 8 MiB of a member's memory. */
-    private static final int CLASSES_MAX = 10_500;
+    private static final int CLASSES_MAX = 10_000;
     /** Our classes that come from a jar, because the training has not loaded them. */
     private static final int UNRECORDED_MAX = 10;
 

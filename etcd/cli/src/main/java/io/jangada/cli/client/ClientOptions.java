@@ -10,6 +10,8 @@ import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
 import io.jangada.cli.print.StandardError;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -103,7 +105,7 @@ public final class ClientOptions {
         if (debug) {
             Logging.showEverything();
         }
-        var printer = new Printer(Format.named(format), hex, System.out);
+        var printer = printer(System.out);
         try (EtcdClient etcd = connect()) {
             return run(work, etcd, printer);
         }
@@ -126,11 +128,32 @@ public final class ClientOptions {
         throw CommandFailure.error(Refusals.text(refused));
     }
 
+    Printer printer(PrintStream out) {
+        return new Printer(Format.named(format), hex, out);
+    }
+
+    Duration commandTimeout() {
+        return commandTimeout;
+    }
+
+    List<String> endpoints() {
+        return endpoints.stream().map(String::strip).filter(one -> !one.isEmpty()).distinct()
+                .toList();
+    }
+
+    /** The address of each of the {@link #endpoints}; empty if an endpoint or a flag asks for more than a plain call over TCP. */
+    List<URI> plainAddresses() {
+        boolean isPlain = user.isEmpty() && password.isEmpty() && token.isEmpty() && !debug
+                && !discovery.isAsked() && requestBytesMax == 0 && responseBytesMax == 0;
+        List<URI> addresses = endpoints().stream().flatMap(one -> tls.plainAddress(one).stream())
+                .toList();
+        return isPlain && addresses.size() == endpoints().size() ? addresses : List.of();
+    }
+
     private EtcdClient connect() {
         try {
             return new EtcdClient(
-                    discovery.endpoints(endpoints.stream().map(String::strip)
-                            .filter(one -> !one.isEmpty()).toList()),
+                    discovery.endpoints(endpoints()),
                     new Connecting(tls, commandTimeout.toMillis(),
                             (dialTimeout.isZero() ? commandTimeout : dialTimeout).toMillis(),
                             Math.max(1, keepaliveTime.toMillis()),

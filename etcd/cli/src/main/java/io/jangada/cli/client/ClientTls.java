@@ -75,10 +75,8 @@ public final class ClientTls {
      * @throws IllegalArgumentException if a file is missing or invalid, or a certificate has no key
      */
     ManagedChannelBuilder<?> prepare(String endpoint) {
-        Matcher parts = ENDPOINT.matcher(endpoint);
-        boolean hasScheme = parts.matches();
-        String scheme = hasScheme ? parts.group(1) : "";
-        String address = hasScheme ? parts.group(2) : endpoint;
+        String scheme = scheme(endpoint);
+        String address = address(endpoint);
         ChannelCredentials credentials = isEncrypted(scheme)
                 ? NettySslContextChannelCredentials.create(sslContext())
                 : InsecureChannelCredentials.create();
@@ -89,16 +87,31 @@ public final class ClientTls {
 
     /** The endpoint for requests over HTTP/1.1; empty if it is a Unix socket, or has no host and port. */
     Optional<HttpSource> http(String endpoint) {
+        return tcpAddress(endpoint).map(address -> new HttpSource(address,
+                isEncrypted(scheme(endpoint)) ? withoutHttp2() : null));
+    }
+
+    /** The address of an endpoint without TLS; empty unless it is only a host and a port. */
+    Optional<URI> plainAddress(String endpoint) {
+        return tcpAddress(endpoint).filter(address -> !isEncrypted(scheme(endpoint))
+                && address(endpoint).equals(address.getHost() + ":" + address.getPort()));
+    }
+
+    private static String scheme(String endpoint) {
         Matcher parts = ENDPOINT.matcher(endpoint);
-        boolean hasScheme = parts.matches();
-        String scheme = hasScheme ? parts.group(1) : "";
+        return parts.matches() ? parts.group(1) : "";
+    }
+
+    private static String address(String endpoint) {
+        Matcher parts = ENDPOINT.matcher(endpoint);
+        return parts.matches() ? parts.group(2) : endpoint;
+    }
+
+    private static Optional<URI> tcpAddress(String endpoint) {
         try {
-            URI address = new URI("//" + (hasScheme ? parts.group(2) : endpoint));
-            return scheme.startsWith("unix") || address.getHost() == null || address.getPort() < 0
-                    ? Optional.empty()
-                    : Optional
-                            .of(new HttpSource(address,
-                                    isEncrypted(scheme) ? withoutHttp2() : null));
+            URI address = new URI("//" + address(endpoint));
+            return scheme(endpoint).startsWith("unix") || address.getHost() == null
+                    || address.getPort() < 0 ? Optional.empty() : Optional.of(address);
         } catch (URISyntaxException malformed) {
             return Optional.empty();
         }

@@ -29,9 +29,13 @@ public final class Discovery {
         takesPlain = plain.bool("--insecure-discovery", takesPlain);
     }
 
+    boolean isAsked() {
+        return !domain.isEmpty();
+    }
+
     /** The members from the SRV records; {@code otherwise} if no domain is given. */
     List<String> endpoints(List<String> otherwise) {
-        if (domain.isEmpty()) {
+        if (!isAsked()) {
             return otherwise;
         }
         try {

@@ -1,0 +1,120 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.client;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * A connection for a few short calls that succeed, without TLS. It loads neither gRPC nor Netty, which take most of a probe's time. It decodes no
+ * headers, so it cannot tell why a call has failed. Its calls fit into the first windows of HTTP/2 (RFC 9113). Blocks; for one thread.
+ */
+final class SmallConnection implements AutoCloseable {
+    private static final int DATA = 0;
+    private static final int HEADERS = 1;
+    private static final int RESET = 3;
+    private static final int SETTINGS = 4;
+    private static final int GO_AWAY = 7;
+    private static final int END_STREAM = 1;
+    private static final int ACK = 1;
+    private static final int END_HEADERS = 4;
+    private static final int FRAME_BYTES_MAX = 16 << 10;
+    /** HPACK writes a length from this one on in several bytes (RFC 7541, 5.1). */
+    private static final int LONG_TEXT_BYTES = 127;
+    private static final int PREFIX_BYTES = 5;
+
+    private final Socket socket = new Socket(Proxy.NO_PROXY);
+    private final URI address;
+    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+    private int stream = -1;
+
+    /** Connects at its first call. */
+    SmallConnection(URI address) {
+        this.address = address;
+        unsent.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        frame(SETTINGS, 0, 0, new byte[0]);
+    }
+
+    /**
+     * Returns the encoded answer.
+     *
+     * @throws IOException if there is none, for any reason
+     */
+    byte[] call(String path, byte[] request) throws IOException {
+        if (!socket.isConnected()) {
+            socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));
+        }
+        stream += 2;
+        frame(HEADERS, END_HEADERS, stream,
+                literals(":method", "POST", ":scheme", "http", ":path", path, ":authority",
+                        address.getRawAuthority(),
+                        "content-type", "application/grpc", "te", "trailers"));
+        frame(DATA, END_STREAM, stream, ByteBuffer.allocate(PREFIX_BYTES + request.length)
+                .put((byte) 0).putInt(request.length).put(request).array());
+        unsent.writeTo(socket.getOutputStream());
+        unsent.reset();
+        byte[] body = body(new DataInputStream(socket.getInputStream()));
+        if (body.length < PREFIX_BYTES || body[0] != 0
+                || ByteBuffer.wrap(body).getInt(1) != body.length - PREFIX_BYTES) {
+            throw new IOException("the call has ended without one plain answer");
+        }
+        return Arrays.copyOfRange(body, PREFIX_BYTES, body.length);
+    }
+
+    private byte[] body(DataInputStream in) throws IOException {
+        var body = new ByteArrayOutputStream();
+        while (true) {
+            int length = in.readUnsignedShort() << Byte.SIZE | in.readUnsignedByte();
+            int type = in.readUnsignedByte();
+            int flags = in.readUnsignedByte();
+            boolean isOfCall = in.readInt() == stream;
+            if (body.size() + length > FRAME_BYTES_MAX || type == GO_AWAY
+                    || (isOfCall && type == RESET)) {
+                throw new IOException("unexpected frame of the type " + type);
+            }
+            byte[] payload = in.readNBytes(length);
+            if (type == SETTINGS && flags != ACK) {
+                frame(SETTINGS, ACK, 0, new byte[0]);
+            } else if (isOfCall && type == DATA) {
+                body.writeBytes(payload);
+            } else if (isOfCall && type == HEADERS && (flags & END_STREAM) != 0) {
+                return body.toByteArray();
+            }
+        }
+    }
+
+    private void frame(int type, int flags, int of, byte[] payload) {
+        unsent.writeBytes(ByteBuffer.allocate(2 * Integer.BYTES + 1)
+                .putInt(payload.length << Byte.SIZE | type).put((byte) flags).putInt(of).array());
+        unsent.writeBytes(payload);
+    }
+
+    /** Names and values in turn, as fields without an index (RFC 7541, 6.2.2). */
+    private static byte[] literals(String... texts) throws IOException {
+        var block = new ByteArrayOutputStream();
+        for (int i = 0; i < texts.length; i++) {
+            byte[] text = texts[i].getBytes(StandardCharsets.US_ASCII);
+            if (text.length >= LONG_TEXT_BYTES) {
+                throw new IOException("a header of " + text.length + " bytes");
+            }
+            if (i % 2 == 0) {
+                block.write(0);
+            }
+            block.write(text.length);
+            block.writeBytes(text);
+        }
+        return block.toByteArray();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
