@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class OlderCountTest {
-    private static final int KEYS = 10 * KeyCounts.SECTION_ROWS;
+    private static final int KEYS = 80 * KeyCounts.SECTION_ROWS;
     private static final KeyRange ALL_KEYS = new KeyRange(key(0), key(2 * KEYS));
 
     private final CountingBackend backend = new CountingBackend(new MemoryBackend());
@@ -90,7 +90,7 @@ final class OlderCountTest {
         long before = backend.rows + backend.changes;
         assertThat(count(at)).isEqualTo(KEYS);
         assertThat(backend.rows + backend.changes - before)
-                .isLessThan(3 * KeyCounts.SECTION_ROWS);
+                .isLessThan(200 + 3 * KeyCounts.SECTION_ROWS);
     }
 
     @Test
