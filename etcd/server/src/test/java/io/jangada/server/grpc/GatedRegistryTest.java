@@ -16,7 +16,10 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.http.ClientPortNegotiator;
 import io.jangada.server.http.ConnectionLimit;
 import io.netty.buffer.ByteBufUtil;
@@ -31,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,7 @@ class GatedRegistryTest {
 
     private final GatedRegistry registry = new GatedRegistry();
     private final List<String> puts = new ArrayList<>();
+    private final LongAnswers answers = new LongAnswers(new SecureRandom(), bytes -> {});
     private Server server;
     private ManagedChannel channel;
 
@@ -51,7 +56,7 @@ class GatedRegistryTest {
         server = NettyServerBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .protocolNegotiator(ClientPortNegotiator.grpc(new ConnectionLimit(10), 10,
-                        Duration.ZERO, new LongAnswers(new SecureRandom(), bytes -> {}), registry))
+                        Duration.ZERO, answers, registry))
                 .directExecutor().fallbackHandlerRegistry(registry).build().start();
         channel = NettyChannelBuilder.forAddress(address()).usePlaintext().build();
     }
@@ -125,6 +130,31 @@ class GatedRegistryTest {
                 .satisfies(cause -> assertThat(Status.fromThrowable(cause).getCode())
                         .isEqualTo(Status.Code.UNIMPLEMENTED))
                 .hasMessageContaining("etcdserverpb.KV/Range");
+    }
+
+    /** No member runs this use of the released classes. */
+    @Test
+    void longAnswerArrivesThroughGrpcsOwnServer() {
+        RangeResponse whole = RangeResponse.newBuilder().setCount(7).build();
+        registry.open(List.of(new KVGrpc.KVImplBase() {
+            @Override
+            public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+                new AnswerStream<>(answers, out, RangeResponse.getDefaultInstance())
+                        .complete(new LongAnswer() {
+                            @Override
+                            public int bytes() {
+                                return whole.getSerializedSize();
+                            }
+
+                            @Override
+                            public void next(Consumer<ByteString> part) {
+                                part.accept(whole.toByteString());
+                            }
+                        });
+            }
+        }), List.of());
+        assertThat(KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance()))
+                .isEqualTo(whole);
     }
 
     private final class Puts extends KVGrpc.KVImplBase {
