@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@link TrainCommand}
- * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} and {@link io.jangada.cli.client.QuickHealth}, each in a process of its own.
+ * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} and
+ * {@link io.jangada.cli.client.QuickHealth}, each in a process of its own.
  */
 @Command(name = "train-client", hidden = true)
 final class TrainClientCommand implements Callable<Integer> {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Spares transactions the look-up of keys that have no row in CURRENT. Such a look-up searches every file that could have the key.
  *
- * <p>A {@link KeyFilter} answers instead. One rule decides when a new filter is built: the look-ups in vain have cost about as much as a scan
- * of all keys. So a store that gets no new keys builds none, and a filter that new or deleted keys have filled is replaced.
+ * <p>A {@link KeyFilter} answers instead. One rule decides when a new filter is built: the look-ups in vain have cost about as much as a
+ * scan of all keys. So a store that gets no new keys builds none, and a filter that new or deleted keys have filled is replaced.
  *
  * <p>Invariant: a complete filter has the key of each row, tombstones included. The scan adds the rows of one state, and {@link #written}
  * adds all later ones. After any other write to CURRENT, the caller must call {@link #clear}. Belongs to the apply loop.

@@ -24,16 +24,14 @@ import java.util.OptionalLong;
  * <p>The number of sections is limited, so that a commit can afford to copy the counts.
  */
 final class KeyCounts {
-    /**
-     * The least number of rows in a new section.
-     */
+    /** The least number of rows in a new section. */
     static final int SECTION_ROWS = 64;
     /** A section is not split up to this number of rows, since each survey has a fixed cost too. */
     private static final int SHORT_ROWS = 1_024;
     static final int SECTIONS_MAX = 4_096;
     /**
-     * A new section has at least this part of all rows. So sections may grow with the table, and new keys that are spread like the old ones need
-     * hardly any surveys.
+     * A new section has at least this part of all rows. So sections may grow with the table, and new keys that are spread like the old ones
+     * need hardly any surveys.
      */
     private static final int SECTIONS_WANTED = SECTIONS_MAX / 2;
     private static final int UNKNOWN_KEYS = -1;
@@ -71,8 +69,8 @@ final class KeyCounts {
     private final int[] rows;
     private final int[] surveyedRows;
     /**
-     * The number of rows in a new section. A section with twice as many is split again, unless it is short. This number
-     * never decreases, so that joined sections stay joined.
+     * The number of rows in a new section. A section with twice as many is split again, unless it is short. This number never decreases, so
+     * that joined sections stay joined.
      */
     private final int sectionRows;
     /** The position of a section that needs a survey; -1 if there is none. */

@@ -15,20 +15,18 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the rows in CURRENT that transactions have read or written most recently. It saves a
- * backend read for each get of a busy key, and for each put, which needs the previous value.
+ * A cache of the rows in CURRENT that transactions have read or written most recently. It saves a backend read for each get of a busy key,
+ * and for each put, which needs the previous value.
  *
- * <p>Invariant: for each cached row, including the fact that there is no row, the cache matches the
- * backend after the last {@link #written} batch. It never sees batches that were not written. After
- * any other change to the backend, the caller must {@link #clear} the cache. Large rows are not
- * cached.
+ * <p>Invariant: for each cached row, including the fact that there is no row, the cache matches the backend after the last {@link #written}
+ * batch. It never sees batches that were not written. After any other change to the backend, the caller must {@link #clear} the cache.
+ * Large rows are not cached.
  *
- * <p>Only the apply loop changes the cache, under the write lock. Other threads use {@link #shared}
- * and never wait: if the lock is taken, they read the backend.
+ * <p>Only the apply loop changes the cache, under the write lock. Other threads use {@link #shared} and never wait: if the lock is taken,
+ * they read the backend.
  *
- * <p>Rows are stored one after the other in pages, and a new page replaces an old one. This
- * avoids an object per row, which each young garbage collection would have to copy. A new row
- * overwrites its key's cached row if it fits there, so a few busy keys take few pages.
+ * <p>Rows are stored one after the other in pages, and a new page replaces an old one. This avoids an object per row, which each young
+ * garbage collection would have to copy. A new row overwrites its key's cached row if it fits there, so a few busy keys take few pages.
  */
 final class LatestCache {
     /** The maximum size of a cached row, including its key and header. */
@@ -237,9 +235,9 @@ final class LatestCache {
     }
 
     /*
-    * A full cache drops a random page. Clients often renew all their keys in turn. If these are slightly too many, the oldest page is always the
-    * one that they need next, and dropping it would leave the cache without a single hit.
-    */
+     * A full cache drops a random page. Clients often renew all their keys in turn. If these are slightly too many, the oldest page is
+     * always the one that they need next, and dropping it would leave the cache without a single hit.
+     */
     private long nextPageNumber() {
         return pageNumber
                 + (pages[index(pageNumber + 1)] == null ? 1 : random.nextInt(1, pages.length));

@@ -95,8 +95,8 @@ public final class MvccStore implements AutoCloseable {
     /**
      * Like {@link #open(Backend)}, with a cache of the given size.
      *
-     * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no
-     *     cache. Once the store {@linkplain #countKeys counts its keys}, a filter of them may take half as much again
+     * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no cache. Once the store {@linkplain #countKeys
+     *     counts its keys}, a filter of them may take half as much again
      * @throws StoreVersionException if the backend has another format
      */
     public static MvccStore open(Backend backend, long cacheBytesMax) {

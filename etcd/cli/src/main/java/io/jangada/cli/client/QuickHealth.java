@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The first attempt of {@code endpoint health}, as a program of its own (ADR 21). It makes the command's two calls, and can only confirm that all
- * endpoints are healthy. In any other case it prints nothing, and the launcher runs the command itself.
+ * The first attempt of {@code endpoint health}, as a program of its own (ADR 21). It makes the command's two calls, and can only confirm
+ * that all endpoints are healthy. In any other case it prints nothing, and the launcher runs the command itself.
  */
 public final class QuickHealth {
     /** The exit code on which lib/probe.bash goes on. */

@@ -13,8 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A connection for a few short calls that succeed, without TLS. It loads neither gRPC nor Netty, which take most of a probe's time. It decodes no
- * headers, so it cannot tell why a call has failed. Its calls fit into the first windows of HTTP/2 (RFC 9113). Blocks; for one thread.
+ * A connection for a few short calls that succeed, without TLS. It loads neither gRPC nor Netty, which take most of a probe's time. It
+ * decodes no headers, so it cannot tell why a call has failed. Its calls fit into the first windows of HTTP/2 (RFC 9113). Blocks; for one
+ * thread.
  */
 final class SmallConnection implements AutoCloseable {
     private static final int DATA = 0;

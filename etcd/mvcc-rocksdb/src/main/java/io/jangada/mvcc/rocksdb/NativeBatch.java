@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Passes batches to RocksDB row by row. It reuses its buffers, so a row only passes through memory that the processor has in its caches. Belongs
- * to the writing thread.
+ * Passes batches to RocksDB row by row. It reuses its buffers, so a row only passes through memory that the processor has in its caches.
+ * Belongs to the writing thread.
  */
 final class NativeBatch implements AutoCloseable {
     /** Longer keys and values go through the heap. */

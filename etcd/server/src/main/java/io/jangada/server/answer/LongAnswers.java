@@ -22,9 +22,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * The long answers on their way from the services to client ports that gRPC's own server runs. A member's ports need no placeholders (ADR 31). gRPC writes only complete messages. So a service answers with a
- * small <em>placeholder</em> instead. It has a secret of this process and a number, so no other message looks like it. The client port
- * finds the placeholder among the frames that gRPC writes, and replaces it by the answer with that number. Thread-safe.
+ * The long answers on their way from the services to client ports that gRPC's own server runs. A member's ports need no placeholders (ADR
+ * 31). gRPC writes only complete messages. So a service answers with a small <em>placeholder</em> instead. It has a secret of this process
+ * and a number, so no other message looks like it. The client port finds the placeholder among the frames that gRPC writes, and replaces it
+ * by the answer with that number. Thread-safe.
  */
 public final class LongAnswers {
     private static final Context.Key<Boolean> WITHOUT_PORT = Context.key("jangada-without-port");

@@ -35,7 +35,10 @@ public final class ClientAddress {
         return told == null ? text(KEY.get()) : told;
     }
 
-    /** Writes a client's address into the headers of a call that this process makes for the client. The JSON API needs no such header: its calls have the address as an attribute. */
+    /**
+     * Writes a client's address into the headers of a call that this process makes for the client. The JSON API needs no such header: its
+     * calls have the address as an attribute.
+     */
     public static void tell(Metadata headers, @Nullable SocketAddress of) {
         headers.discardAll(HEADER); // The client may have sent this header itself.
         headers.put(HEADER, text(of));

@@ -34,9 +34,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the protocol of a new connection from its first four bytes: HTTP/2 or HTTP/1.1. With TLS, it looks at the decrypted bytes and ignores the client's ALPN. An HTTP/2 connection that
- * arrives before the member serves gets no answer until then. So its client does not count as connected, and tries another member.
- * Immutable.
+ * Recognizes the protocol of a new connection from its first four bytes: HTTP/2 or HTTP/1.1. With TLS, it looks at the decrypted bytes and
+ * ignores the client's ALPN. An HTTP/2 connection that arrives before the member serves gets no answer until then. So its client does not
+ * count as connected, and tries another member. Immutable.
  *
  * <p>A member opens its ports with {@link #listen}. A program may also give this class to gRPC's own server, as its negotiator.
  */
@@ -122,11 +122,12 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     }
 
     /**
-    * Opens this port at {@code address}, with the limits of {@code config}. Blocks until the port is open, so event loops must not call it.
-    *
-    * @param tracers observe the calls
-    * @throws IOException if the address cannot be bound
-    */
+     * Opens this port at {@code address}, with the limits of {@code config}. Blocks until the port is open, so event loops must not call
+     * it.
+     *
+     * @param tracers observe the calls
+     * @throws IOException if the address cannot be bound
+     */
     public HttpListener listen(EventLoopGroup loops, Class<? extends ServerChannel> type,
             SocketAddress address, ServerConfig config, ServerStreamTracer.Factory tracers)
             throws IOException {

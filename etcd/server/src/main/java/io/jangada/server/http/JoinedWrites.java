@@ -15,8 +15,8 @@ import java.util.List;
  * Joins the small writes of an HTTP/2 connection until its next flush.
  *
  * <p>Netty writes the head and the payload of each frame apart, so a short answer has six buffers. Each would come from the pool of direct
- * memory, wait in the socket's queue, and return to the pool. That costs more than copying their bytes. So small buffers come from the heap,
- * and the socket gets one direct buffer for many of them. Belongs to the connection's loop.
+ * memory, wait in the socket's queue, and return to the pool. That costs more than copying their bytes. So small buffers come from the
+ * heap, and the socket gets one direct buffer for many of them. Belongs to the connection's loop.
  */
 final class JoinedWrites extends ChannelOutboundHandlerAdapter {
     /** A larger buffer is neither on the heap nor copied. */

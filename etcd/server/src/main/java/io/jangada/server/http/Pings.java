@@ -15,8 +15,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keep-alive of an HTTP/2 connection. The member pings a silent client, and disconnects it if it stays silent. It also disconnects a client
- * that pings too often while it gets nothing but the acknowledgements (grpc-go: http2Server.handlePing). Belongs to the connection's loop.
+ * The keep-alive of an HTTP/2 connection. The member pings a silent client, and disconnects it if it stays silent. It also disconnects a
+ * client that pings too often while it gets nothing but the acknowledgements (grpc-go: http2Server.handlePing). Belongs to the connection's
+ * loop.
  */
 final class Pings extends IdleStateHandler {
     private static final int EARLY_PINGS_MAX = 2;

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the workloads on one cluster of each server. The clusters take turns, so a change in the machine's speed meets them all. Main thread. */
+/**
+ * Runs the workloads on one cluster of each server. The clusters take turns, so a change in the machine's speed meets them all. Main
+ * thread.
+ */
 final class Comparison {
     private static final int WARM_UP_STEP_SECONDS = 3;
     private static final List<String> FLAGS = List.of("--quota-backend-bytes=8589934592",

@@ -9,9 +9,8 @@ import java.net.Socket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Stands in front of a member's port for peers, and copies bytes in both directions. While it is
- * lossy, it drops each read with a chance of one half, like the fault "dropPeerNetwork" in etcd's
- * robustness tests. Thread-safe.
+ * Stands in front of a member's port for peers, and copies bytes in both directions. While it is lossy, it drops each read with a chance of
+ * one half, like the fault "dropPeerNetwork" in etcd's robustness tests. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
     private static final int READ_BYTES_MAX = 48 << 10;

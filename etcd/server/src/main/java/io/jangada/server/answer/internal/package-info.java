@@ -2,8 +2,8 @@
 /**
  * Gives services their client's stream, for long answers and resets (ADR 10). This is no API, and may change in any release.
  *
- * <p>A member needs only {@code AnswerStream} and {@code ForwardingFlow}. The other classes keep a released use working: {@code
- * ClientPortNegotiator} in gRPC's own server. They splice long answers into the frames below gRPC:
+ * <p>A member needs only {@code AnswerStream} and {@code ForwardingFlow}. The other classes keep a released use working:
+ * {@code ClientPortNegotiator} in gRPC's own server. They splice long answers into the frames below gRPC:
  *
  * <ol>
  * <li>{@code LongAnswerWriter} sees gRPC write a placeholder. Only the prefix goes on, with the length of the true answer.

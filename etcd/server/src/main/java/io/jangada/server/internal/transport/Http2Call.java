@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches the
- * loop as a single task, when the service closes the call.
+ * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches
+ * the loop as a single task, when the service closes the call.
  */
 final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
     private static final int READY_BYTES_DEFAULT = 32 << 10;

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call from within this process, whose messages are not encoded. The caller uses the public methods of this class on the loop, and gets its
- * events there. The service is ready only while the caller has asked for an answer.
+ * A call from within this process, whose messages are not encoded. The caller uses the public methods of this class on the loop, and gets
+ * its events there. The service is ready only while the caller has asked for an answer.
  */
 public final class LocalCall<A, B> extends ServedCall<A, B> {
     private final MethodDescriptor<Message, Message> callersMethod;

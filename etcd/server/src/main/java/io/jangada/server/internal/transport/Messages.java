@@ -19,7 +19,10 @@ import java.io.UncheckedIOException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Encodes and decodes single messages of a stream. Each has a prefix: one byte that says whether it is compressed, and its length. Pure functions. */
+/**
+ * Encodes and decodes single messages of a stream. Each has a prefix: one byte that says whether it is compressed, and its length. Pure
+ * functions.
+ */
 final class Messages {
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
 

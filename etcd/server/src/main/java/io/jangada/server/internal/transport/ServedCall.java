@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The life of one call, as its service sees it. A subclass carries the messages.
  *
- * <p>The call belongs to a loop. The service gets its events there, one at a time and in the call's context. The last one is either {@code
- * onComplete} or {@code onCancel}. The service may call the methods of {@link ServerCall} on any thread. What it sends always goes through the
- * loop's queue. So it stays in order, and no event runs inside another.
+ * <p>The call belongs to a loop. The service gets its events there, one at a time and in the call's context. The last one is either
+ * {@code onComplete} or {@code onCancel}. The service may call the methods of {@link ServerCall} on any thread. What it sends always goes
+ * through the loop's queue. So it stays in order, and no event runs inside another.
  */
 abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
