@@ -65,6 +65,7 @@ class Http2ServerTest {
     private final List<Served> calls = new ArrayList<>();
     private int wanted = Integer.MAX_VALUE;
     private boolean reads = true;
+    private boolean fails;
 
     private record Served(ServerCall<BytesValue, BytesValue> call, Context context) {}
 
@@ -191,6 +192,16 @@ class Http2ServerTest {
     }
 
     @Test
+    void serviceThatThrowsEndsOnlyItsCall() {
+        fails = true;
+        begin(1, headers(RANGE));
+        send(1, message(1), true);
+        assertThat(frames).containsExactly("end 2 request failed unexpectedly");
+        assertThat(events).containsExactly("ready", "cancel");
+        assertThat(server.isOpen()).isTrue();
+    }
+
+    @Test
     void resetDropsTheUnreadMessages() {
         reads = false;
         Served served = answering(WATCH);
@@ -275,6 +286,9 @@ class Http2ServerTest {
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(BytesValue request) {
+                if (fails) {
+                    throw new IllegalStateException("planted");
+                }
                 events.add("request " + request.getValue().size());
             }
 
