@@ -177,7 +177,6 @@ final class PlannedCall<T extends Message> implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true) && read != null) {
-
             ranges.end(this);
         }
     }

@@ -238,7 +238,6 @@ final class RangeCall implements LongCall, LongAnswer {
 
     private void over() {
         if (over.compareAndSet(false, true)) {
-
             ranges.end(this);
         }
     }

@@ -47,7 +47,7 @@ final class Pings extends IdleStateHandler {
         this.times = times;
     }
 
-    /** Adds the keep-alive before {@code next}, a handler before the {@link JoinedWrites} of {@code codec}. */
+    /** Adds the keep-alive before {@code next}, which is the context of the {@link JoinedWrites} of {@code codec}. */
     static void addBefore(ChannelHandlerContext next, Http2ConnectionHandler codec, Times times) {
         Pings pings = new Pings(codec, times);
         next.pipeline().addBefore(next.name(), null, pings);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcMetrics extends ServerStreamTracer.Factory {
     private static final String UNKNOWN = "unknown";
     private static final double NANOS_PER_SECOND = 1e9;
-    /** gRPC's description of a call whose client has disconnected. */
+    /** How gRPC's own server describes a call whose client has disconnected. A member's ports report CANCELLED themselves. */
     private static final String DISCONNECTED = "connection terminated for unknown reason";
 
     private final Counter started;
