@@ -5,9 +5,14 @@ import java.io.FileNotFoundException;
 import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
+import java.util.regex.Pattern;
 
 /** Describes the failure of a connection for an operator. Pure. */
 public final class SocketFailure {
+    /** The native transport puts this before the system's text (Netty: Errors.NativeIoException). */
+    private static final Pattern NATIVE_CALL = Pattern
+            .compile("^[\\w:]+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
+
     private SocketFailure() {}
 
     /**
@@ -21,7 +26,7 @@ public final class SocketFailure {
         }
         String message = first.getMessage();
         if (message != null) {
-            return message;
+            return NATIVE_CALL.matcher(message).replaceFirst("");
         }
         return switch (first) {
             case NoRouteToHostException ignored -> "no route to host";

@@ -7,6 +7,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.NoRouteToHostException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SocketFailureTest {
     @Test
@@ -22,5 +24,13 @@ class SocketFailureTest {
         assertThat(SocketFailure
                 .reason(new IOException("no channel", new IOException("too many files"))))
                 .isEqualTo("too many files");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"finishConnect(..) failed: ",
+        "recvAddress(..) failed with error(-111): ", "syscall:read(..) failed: ", ""})
+    void callOfTheNativeTransportIsLeftOut(String call) {
+        assertThat(SocketFailure.reason(new IOException(call + "Connection refused")))
+                .isEqualTo("Connection refused");
     }
 }
