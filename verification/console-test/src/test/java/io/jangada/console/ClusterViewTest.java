@@ -52,6 +52,9 @@ class ClusterViewTest {
         assertThat(sentence).containsText("1 of 3 members answers; that is no majority");
         assertThat(findings.locator("li").first()).containsText("After the loss of a majority");
         assertThat(findings).containsText("is not connected to " + members.getLast().name());
+        assertThat(page.locator(".away").first()).containsText("Connection refused");
+        assertThat(page.locator("main")).not().containsText("(..)");
+        assertThat(page.locator(".events")).containsText("This member knew of no leader");
         picture(page, "console-cluster-trouble");
     }
 

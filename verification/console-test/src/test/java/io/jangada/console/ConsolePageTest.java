@@ -87,7 +87,7 @@ class ConsolePageTest {
         assertThat(page.locator(".caption")).containsText("waits a minute");
         put(follower, "of another client", "v");
         assertThat(stepsOf(page, "of another client")).containsSubsequence("received", "proposed",
-                "forwarded", "appended", "sent", "appended", "forced", "acknowledged", "committed",
+                "forwarded", "appended", "sent", "appended", "fsync", "acknowledged", "committed",
                 "applied", "answered");
     }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The flow view of {@code jangada demo}, while its buttons harm the members. Each test leaves the cluster whole. */
 @Tag("thorough")
@@ -78,12 +79,13 @@ class FlowViewTest {
         assertThat(put).anyMatch(step -> step.matches("request m. proposed.*"))
                 .anyMatch(step -> step.startsWith("sending " + leader + " sent"))
                 .anyMatch(step -> step.startsWith("receiving " + leader + " acknowledged"))
-                .anyMatch(step -> step.matches("applying (?!" + leader + ")m. forced.*"))
+                .anyMatch(step -> step.matches("applying (?!" + leader + ")m. fsync.*"))
                 .anyMatch(step -> step.matches("applying m. applied.*"));
         if (isFilmed) {
-            film(page, film, "proposed", "appended", "sent", "written", "forced", "acknowledged",
+            film(page, film, "proposed", "appended", "sent", "written", "fsync", "acknowledged",
                     "committed", "applying", "applied");
         }
+        page.locator(".track [title=written]").first().click();
         screenshot(page, "put-" + name);
 
         Pages.button(page, "Close").click();
@@ -92,12 +94,22 @@ class FlowViewTest {
         assertThat(page.locator(".heading .lead"))
                 .hasText(Pattern.compile("^(?!" + leader + ")m. leads"));
         assertThat(page.locator(".log:not(.old) .progress").getByText("replicate")).hasCount(1);
+        assertThat(log(page, leader)).containsText(Pattern.compile("no answer; \\d+ s old"));
+        assertThat(log(page, leader).locator(".bar")).hasCSS("filter", "none");
+        assertThat(log(page, leader).locator(".entry.committed").last()).hasCSS("background-image",
+                Pattern.compile("^repeating"));
+        showsOnlyWholeReadys(page);
+        screenshot(page, "killed-" + name);
+        if (isFilmed) {
+            film.add(page, FRAME);
+        }
         Pages.button(page, "The last election").click();
         assertThat(page.locator(".story .title")).containsText("is elected");
         assertThat(walk(page).stream().map(step -> step.replaceAll("^\\S+ \\S+ |\\..*", "")))
                 .containsSubsequence("pre candidate", "pre vote granted", "candidate",
                         "vote granted", "leader", "follows");
-        assertThat(log(page, leader)).containsText(Pattern.compile("no answer; \\d+ s old"));
+        StepChecks.ofElection(page);
+        screenshot(page, "election-" + name);
         if (isFilmed) {
             film(page, film, "pre candidate", "vote granted", "leader");
         }
@@ -112,6 +124,52 @@ class FlowViewTest {
             film.add(page, FRAME.multipliedBy(2));
             film.write(Pages.PICTURES.resolve("console.gif"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eachStepOfAPutShowsTheEntryWhereItWas(boolean isAtTheLeader) {
+        Page ofDemo = open(demo.url(), 1200, ColorScheme.LIGHT);
+        String leader = awaitWhole(ofDemo);
+        String member = MEMBERS.stream().filter(one -> one.equals(leader) == isAtTheLeader)
+                .findFirst().orElseThrow();
+        Page page = open(clientUrl(ofDemo, member) + "/console", 1200, ColorScheme.LIGHT);
+        long last = Long.parseLong(requireNonNull(log(page, leader).getAttribute("data-last")));
+        Pages.button(page, "The next write").click();
+        assertThat(page.locator(".caption")).containsText("waits a minute");
+
+        put(page);
+        assertThat(page.locator(".story .title")).containsText("Put");
+        put(page); // The live figures move on, and the steps must not.
+        page.waitForResponse("**/api/cluster", () -> {});
+
+        StepChecks.ofPut(page, last + 1);
+        Pages.button(page, "Close").click();
+        assertThat(page.locator(".followed")).hasCount(0);
+        assertThat(log(page, leader)).hasAttribute("data-last", Long.toString(last + 2));
+    }
+
+    private static void put(Page page) {
+        assertThat(page.evaluate(
+                "fetch('/v3/kv/put', {method: 'POST', body: JSON.stringify({key: 'YQ=='})}).then(answer => answer.ok)"))
+                .isEqualTo(true);
+    }
+
+    private static Object clientUrl(Page ofDemo, String member) {
+        return requireNonNull(ofDemo.evaluate(
+                "name => fetch('/console/api/cluster').then(answer => answer.json())"
+                        + ".then(cluster => cluster.members.find(one => one.name === name).clientUrls[0])",
+                member));
+    }
+
+    private static void showsOnlyWholeReadys(Page page) {
+        assertThat(page.evaluate(
+                """
+                        [...new Set([...document.querySelectorAll('.ready')].flatMap(ready => {
+                          const own = ready.getBoundingClientRect(), box = ready.parentNode.getBoundingClientRect();
+                          return own.left >= box.right ? [] : own.bottom <= box.bottom + 1 ? 'whole' : 'cut';
+                        }))].join()"""))
+                .isEqualTo("whole");
     }
 
     private static void screenshot(Page page, String name) {
@@ -178,8 +236,8 @@ class FlowViewTest {
         assertThat(log(page, cut)).hasClass(OLD);
         String behind = requireNonNull(log(page, cut).getAttribute("data-last"));
         Pages.button(page, "Send a put").click();
-        assertThat(log(page, other)).not().hasAttribute("data-last", behind);
         Pages.button(page, "Close").click();
+        assertThat(log(page, other)).not().hasAttribute("data-last", behind);
         Pages.button(page, leader).click();
 
         assertThat(answers(page, other)).hasText(NUMBER);
@@ -258,9 +316,7 @@ class FlowViewTest {
     void thePageOfAFrozenMemberSaysThatItsFiguresAreOld() {
         Page ofDemo = open(demo.url(), 1200, ColorScheme.LIGHT);
         awaitWhole(ofDemo);
-        Object url = ofDemo.evaluate("fetch('/console/api/cluster').then(answer => answer.json())"
-                + ".then(cluster => cluster.members.find(one => one.name === 'm2').clientUrls[0])");
-        Page own = open(url + "/console#cluster", 390, ColorScheme.LIGHT);
+        Page own = open(clientUrl(ofDemo, "m2") + "/console#cluster", 390, ColorScheme.LIGHT);
         assertThat(own.locator("#standing")).hasText(Pattern.compile("m2: (leader|follower)"));
         assertThat(own.locator("#age")).hasText(Pattern.compile("figures \\d s old"));
 

@@ -110,6 +110,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
     private static Step step(ElectionStep step, long member, LongFunction<String> names,
             OptionalLong nanos) {
         return new Step(step.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                names.apply(member), step.peer() == 0 ? "" : names.apply(step.peer()), "", nanos);
+                names.apply(member), step.peer() == 0 ? "" : names.apply(step.peer()), "", nanos,
+                0);
     }
 }

@@ -45,7 +45,7 @@ record RequestSteps(Finished call, long self, LongFunction<String> names) {
     }
 
     private Step own(String name, Moment at) {
-        return new Step(name, names.apply(self), "", at.thread(), since(at.nanos()));
+        return new Step(name, names.apply(self), "", at.thread(), since(at.nanos()), index());
     }
 
     private Step step(TraceStep step, long member) {
@@ -66,10 +66,14 @@ record RequestSteps(Finished call, long self, LongFunction<String> names) {
         };
         boolean hasPeer = step.member() != member && step.kind() != TraceStep.Kind.READ_TAKEN;
         return new Step(name, names.apply(member), hasPeer ? names.apply(step.member()) : "",
-                step.thread(), since(step.nanos()));
+                step.thread(), since(step.nanos()), index());
     }
 
     private OptionalLong since(long nanos) {
         return OptionalLong.of(nanos - call.received().nanos());
+    }
+
+    private long index() {
+        return call.notes().way() == RequestTrace.Way.PROPOSAL ? call.notes().index() : 0;
     }
 }

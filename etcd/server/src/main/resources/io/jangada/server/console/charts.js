@@ -50,7 +50,7 @@ export function record(before, cluster) {
 const charts = [
   {title: "Requests", format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
   {title: "Time of a write", format: time, lines: () => [["half of them", one => one.half], ["99 %", one => one.most]]},
-  {title: "Time to force the log, 99 %", format: time, lines: members => members.map(name => [name, one => one.forces.get(name)])},
+  {title: "Time for an fsync of the log, 99 %", format: time, lines: members => members.map(name => [name, one => one.forces.get(name)])},
   {title: "Memory of the heap", format: size, lines: members => members.map(name => [name, one => one.memory.get(name)])},
 ];
 

@@ -15,14 +15,14 @@ const changes = {ADD_NODE: "became a voter", ADD_LEARNER_NODE: "became a learner
  */
 function happened(event, name) {
   switch (event.kind) {
-    case "leader": return `${name(event.leader ?? "")} was elected for term ${event.term}.`;
-    case "leader-lost": return `There was no leader in term ${event.term}.`;
+    case "leader": return `This member learned that ${name(event.leader ?? "")} leads in term ${event.term}.`;
+    case "leader-lost": return `This member knew of no leader at this time, in term ${event.term}.`;
     case "members": return !event.changes?.length ? `The cluster has ${event.voters} voters and ${event.learners} learners.`
       : `${event.changes.map(one => `${name(one.member)} ${changes[one.type] ?? one.type}`).join(", ")}.`;
     case "restored": return "This member received its state from the leader.";
     case "disk-full": return "The disk of this member was full.";
     case "disk-has-room": return "The disk of this member has room again.";
-    case "disk-slow": return `A force of this member's log took ${time((event.millis ?? 0) / 1000)}.`;
+    case "disk-slow": return `An fsync of this member's log took ${time((event.millis ?? 0) / 1000)}.`;
     default: return event.kind;
   }
 }
@@ -51,7 +51,7 @@ function card(member, cluster, before, own) {
     ["Health", healthOf(now)],
     ["Log", `${number(now.last)}, term ${number(now.term)}`],
     ["Behind", lag === 0 ? "nothing" : `${number(lag)} ${lag === 1 ? "entry" : "entries"}`],
-    ["Disk", `${time(quantile(forces, 0.5))} a force, 99 % within ${time(quantile(forces, 0.99))}`],
+    ["Disk", `fsync ${time(quantile(forces, 0.5))}, 99 % within ${time(quantile(forces, 0.99))}`],
     ["Network", member.self ? "–" : !peer?.connected ? "not connected to this member"
       : total(peer.trips) === 0 ? "connected" : `${time(quantile(peer.trips, 0.5))} there and back`],
     ["Data", `${number(now.keys)} keys, ${size(now.diskBytes ?? now.databaseBytes)} on disk`],

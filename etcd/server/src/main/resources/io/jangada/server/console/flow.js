@@ -8,10 +8,16 @@ import {partFigures} from "./part-figures.js";
 import {flows, parts} from "./parts.js";
 import {picture} from "./picture.js";
 import {requests} from "./requests.js";
+import {stepFigures} from "./step-figures.js";
+import {stepLogs} from "./step-logs.js";
 import {stepper} from "./story.js";
 
 /** @import {Seen} from "./members.js" */
+/** @import {Told} from "./steps.js" */
+/** @import {Story} from "./story.js" */
 /** @import {About, View} from "./types.js" */
+
+/** @typedef {{story: Story, at: number, told: Told}} Moment */
 
 const hint = "Each part shows etcd's name and Jangada's class. Choose a name to read what the part does.";
 
@@ -56,6 +62,8 @@ export function flowView({about}) {
   let members = [];
   /** The member in the picture; at first the one that the page asks. */
   let chosen = "";
+  /** The step that the picture and the logs show in place of live figures. @type {Moment | null} */
+  let moment = null;
   const sentence = h("p", {class: "lead"});
   const caption = h("p", {class: "caption", role: "status"});
   const whose = h("p", {class: "pictured"});
@@ -63,15 +71,16 @@ export function flowView({about}) {
   const memberTabs = tabs("Member", choose);
   const flowTabs = tabs("Flow", light);
   const flowChoices = [["", "All"], ...Object.entries(flows).map(([id, flow]) => [id, flow.name])];
-  const story = stepper((member, told) => {
+  const steps = stepper((story, at, told) => {
+    moment = {story, at, told};
     caption.hidden = true;
     flowTabs.show(flowChoices, told.flow);
-    drawing.light(told.way, told.flow);
-    choose(members.find(one => one.name === member)?.id ?? chosen);
+    choose(members.find(one => one.name === story.steps[at].member)?.id ?? chosen);
   }, () => light(""));
-  const traced = requests(about, story.open, explain);
+  const traced = requests(about, steps.open, explain);
   const demo = about.demo ? demoControls({sendPut: traced.sendPut}) : null;
-  const allLogs = logs();
+  const liveLogs = logs();
+  const logsAtStep = stepLogs();
 
   /**
    * @param {string} text
@@ -79,11 +88,13 @@ export function flowView({about}) {
    * @param {string} [flow]
    */
   function explain(text, way = "", flow = "") {
-    story.close();
+    steps.close();
+    moment = null;
     caption.hidden = false;
     say(caption, text);
     flowTabs.show(flowChoices, flow);
     drawing.light(way, flow);
+    choose(chosen);
   }
 
   /** @param {string} flow */
@@ -96,23 +107,49 @@ export function flowView({about}) {
     chosen = id;
     const member = members.find(one => one.id === chosen) ?? members.find(one => one.self);
     memberTabs.show(members.map(one => [one.id, one.name]), member?.id);
-    if (member) {
-      const {figures, busy} = partFigures(member, peer => members.find(one => one.id === peer)?.name ?? peer);
-      drawing.show(figures, busy);
-      drawing.element.classList.toggle("old", !member.answers);
-      drawing.element.dataset.member = member.name;
-      const now = member.history.at(0);
-      fill(whose, "Inside ", h("strong", null, member.name), !member.answers
-        ? h("span", {class: "problem"}, ` – no answer${now ? `; ${age(Date.now() - member.at)} old` : ""}`)
-        : !now?.inside && " – an earlier release, which tells less");
+    liveLogs.element.hidden = moment !== null;
+    logsAtStep.element.hidden = moment === null;
+    if (!member) {
+      return;
     }
+    drawing.element.dataset.member = member.name;
+    drawing.element.classList.toggle("old", !moment && !member.answers);
+    say(sentence, `${moment ? "Live: " : ""}${standing(members)}`);
+    if (moment) {
+      showStep(member, moment);
+    } else {
+      showLive(member);
+    }
+  }
+
+  /**
+   * @param {Seen} member
+   * @param {Moment} shown
+   */
+  function showStep(member, {story, at, told}) {
+    drawing.light(member.name === story.steps[at].member ? told.way : "", told.flow);
+    drawing.show(stepFigures(story, at, member.name), "");
+    fill(whose, "Inside ", h("strong", null, member.name), ` at step ${at + 1}`);
+    logsAtStep.show(story, at, members.map(one => one.name));
+  }
+
+  /** @param {Seen} member */
+  function showLive(member) {
+    const {figures, busy} = partFigures(member, peer => members.find(one => one.id === peer)?.name ?? peer);
+    drawing.show(figures, busy);
+    const now = member.history.at(0);
+    fill(whose, "Inside ", h("strong", null, member.name), !member.answers
+      ? h("span", {class: "problem"}, ` – no answer${now ? `; ${age(Date.now() - member.at)} old` : ""}`)
+      : !now?.inside && " – an earlier release, which tells less");
+    liveLogs.update(members);
   }
 
   light("");
   return {
     element: h("div", {class: "flow"}, h("div", {class: "heading"}, h("h1", null, "Flow"), sentence), demo?.element,
       h("div", {class: "tools"}, memberTabs.element, flowTabs.element, traced.buttons),
-      h("div", {class: "stage"}, caption, story.element, h("div", {class: "frame"}, whose, drawing.element)), allLogs.element, traced.element),
+      h("div", {class: "stage"}, caption, steps.element, h("div", {class: "frame"}, whose, drawing.element)),
+      liveLogs.element, logsAtStep.element, traced.element),
     needs: ["cluster"],
     tick: demo?.update,
     stop() {
@@ -122,9 +159,7 @@ export function flowView({about}) {
     update({cluster}) {
       if (cluster) {
         members = seen(members, cluster);
-        say(sentence, standing(members));
         choose(chosen);
-        allLogs.update(members);
         traced.update();
       }
     },

@@ -79,7 +79,7 @@ function row(member, leader, scale) {
     h("div", {class: "whose"}, h("strong", null, member.name), " ",
       member.answers && now
         ? [h("span", {class: leader === member ? "chip main" : "chip"}, role(now)),
-          h("div", {class: "quiet"}, "WAL ", h("span", {class: "force"}, time(median(member, one => one.times.wal)))),
+          h("div", {class: "quiet"}, "fsync ", h("span", {class: "force"}, time(median(member, one => one.times.wal)))),
           now.health?.length ? h("a", {href: "#cluster"}, healthOf(now)) : null]
         : h("div", {class: "problem"}, now ? `no answer; ${age(Date.now() - member.at)} old` : "no answer")),
     h("div", {class: "bar"}, log
@@ -103,7 +103,8 @@ export function logs() {
       const leader = leaderOf(members);
       fill(rows, members.map(member => row(member, leader, scale)));
       fill(legend, scale.entries === 1 ? "A cell is one entry, and shows its term. " : `A cell is ${number(scale.entries)} entries, and shows the last one's term. `,
-        "It is hollow until it is committed, dashed until it is stable, and grey once only the snapshot has it.");
+        "It is hollow until it is committed, dashed until it is stable, and grey once only the snapshot has it. ",
+        "Stripes mark the last known log of a member that does not answer.");
     },
   };
 }

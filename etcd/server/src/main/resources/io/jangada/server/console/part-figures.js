@@ -8,9 +8,9 @@ import {median} from "./members.js";
 /** @import {ChannelName, Figures, Inside, Ready} from "./types.js" */
 
 /** @param {Child[]} all */
-const lines = (...all) => all.map(line => line && h("div", null, line));
+export const lines = (...all) => all.map(line => line && h("div", null, line));
 /** @param {Child} value */
-const figure = value => h("b", null, value);
+export const figure = value => h("b", null, value);
 /** @param {[number, number]} ends */
 const span = ([first, last]) => first === last ? number(first) : `${number(first)}–${number(last)}`;
 /** @type {(first: number, last: number) => Child} */
@@ -45,7 +45,7 @@ function traffic(member, name) {
     h("tr", {class: "peers"}, h("td"), each(peer => figure(name(peer.id)))),
     h("tr", {class: "trips"}, h("th", {scope: "row"}, "round trip"), each(peer => peer.connected
       ? time(median(member, one => one.peers?.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "away")),
-    h("tr", null, h("th", {scope: "row"}, "wait to leave"), each(peer => number(peer.queued.messages))),
+    h("tr", null, h("th", {scope: "row"}, "queue"), each(peer => number(peer.queued.messages))),
     h("tr", {class: "ways"}, h("th", {scope: "row"}, "a second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
     types.map(type => h("tr", {"data-type": type}, h("th", {scope: "row"}, type), peers.map(peer => ways.map(way => {
       const count = rate(before, now, one => one.inside?.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
@@ -63,7 +63,7 @@ function insideFigures(member, inside) {
   const {log} = inside;
   const [now, before] = member.history;
   const channel = (/** @type {ChannelName} */ name) => [figure(perSecond(channelRate(before, now, name))), " ",
-    h("span", null, "depth ", figure(number(inside.channels[name].waiting)))];
+    h("span", null, "queue ", figure(number(inside.channels[name].waiting)))];
   return {
     propc: channel("propc"), recvc: channel("recvc"), readyc: channel("readyc"), advancec: channel("advancec"),
     Ready: inside.readys.map(contents),
@@ -106,14 +106,14 @@ export function partFigures(member, name) {
     figures: {
       client: lines(["writes ", figure(perSecond(of.writeRate)), ", each ", took(...writes)], ["reads ", figure(perSecond(of.readRate)), ", each ", took("Range")]),
       network: now.inside && traffic(member, name),
-      machine: lines(["applies ", figure(perSecond(of.applyRate)), ", each ", took("apply")], [figure(number(Math.max(0, now.commit - now.applied))), " wait"],
+      machine: lines(["applies ", figure(perSecond(of.applyRate)), ", each ", took("apply")], ["queue ", figure(number(Math.max(0, now.commit - now.applied)))],
         ["revision ", figure(number(now.revision)), ", ", figure(size(now.databaseBytes))]),
       receive: now.inside && [figure(perSecond(rate(before, now, one => one.inside?.messages.reduce((sum, kind) => sum + kind.received, 0) ?? 0))), " from other members"],
-      Propose: [figure(number(now.proposals)), " without an answer"],
-      WAL: lines(["forces ", figure(perSecond(of.forceRate))], ["each ", h("span", {class: "force"}, took("wal"))],
-        now.inside && [figure(number(now.inside.openAppends)), " wait"]),
+      Propose: ["open proposals ", figure(number(now.proposals))],
+      WAL: lines(["fsync ", figure(perSecond(of.forceRate))], ["each ", h("span", {class: "force"}, took("wal"))],
+        now.inside && ["queue ", figure(number(now.inside.openAppends))]),
       Step: lines(figure(role(now)), ["term ", figure(number(now.term))], now.role !== "LEADER" && (now.leader ? ["follows ", figure(name(now.leader))] : "knows no leader"),
-        [figure(number(now.reads)), " reads wait"]),
+        ["open reads ", figure(number(now.reads))]),
       ...now.inside && insideFigures(member, now.inside),
     },
   };

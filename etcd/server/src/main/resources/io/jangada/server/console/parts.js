@@ -20,7 +20,7 @@ export const parts = {
   Propose: {name: "Propose", type: "RaftNode.propose", about: "offers a command for the log, and waits for its result."},
   receive: {name: "Step", type: "Node.step", about: "passes a message of another member to Node."},
   Ready: {name: "Ready", type: "Ready", about: "is all that raft wants done: entries to save, messages to send, committed entries to apply. Heartbeats alone are not shown."},
-  WAL: {name: "WAL", type: "Wal", about: "is the log on disk. A member forces an entry to it before it acknowledges the entry."},
+  WAL: {name: "WAL", type: "Wal", about: "is the log on disk. A member acknowledges an entry only after its fsync."},
   Storage: {name: "Storage", type: "GroupStorage", about: "has the stable entries. raftNode writes it after the WAL; raft only reads it."},
   Advance: {name: "Advance", type: "LocalEvent", about: "tells raft that work is done. Saving and applying run side by side here, and each has its own event: StorageAppended and StorageApplied."},
   propc: {name: "propc", type: "Mailbox.proposals", about: "queues the proposals of this member. They also wait here while there is no leader."},

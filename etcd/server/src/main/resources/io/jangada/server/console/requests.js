@@ -73,7 +73,7 @@ export function requests(about, open, explain) {
   async function followElection() {
     const {winner, term, steps} = await ask("election");
     if (steps) {
-      open({title: `${winner} is elected for term ${term}`, steps});
+      open({title: `${winner} is elected for term ${term}`, term, steps});
     } else {
       explain("No member that answers remembers an election that it won.");
     }

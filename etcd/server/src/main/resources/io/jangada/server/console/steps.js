@@ -1,4 +1,5 @@
 // What each step of a request or an election means, and where the picture has it.
+import {leaderIn} from "./replay.js";
 
 /** @import {Step} from "./types.js" */
 
@@ -15,8 +16,7 @@ const saves = {flow: "applying", way: "raft readyc Ready WAL"};
  * @returns {Told}
  */
 function appended({member}, all) {
-  const leader = all.find(one => one.name === "sent")?.member ?? all.find(one => one.name === "forwarded")?.peer ?? member;
-  if (member !== leader) {
+  if (member !== leaderIn(all)) {
     return {...receives, way: `${receives.way} append unstable`, text: `${member} takes the MsgApp from recvc. Its log matches the leader's, so it appends the entry to unstable.`};
   }
   return all.some(one => one.name === "forwarded")
@@ -39,7 +39,7 @@ function ofWrite(step, all) {
     "sent": {...sends, text: `A Ready of ${member} has a MsgApp with the entry. raftNode sends it to ${peer}, without waiting for its own disk.`},
     "written": {...saves, text: `raftNode of ${member} writes the Ready's entry to the WAL. The entry is not durable yet.`},
     "forced": {flow: "applying", way: `WAL Storage Advance advancec raftLog${follows ? " | network" : ""}`,
-      text: `${member} has forced the WAL. raftNode adds the entry to Storage, and Advance takes it out of unstable.${follows ? " Only now does it send MsgAppResp." : ""}`},
+      text: `The fsync of ${member}'s WAL has ended. raftNode adds the entry to Storage, and Advance takes it out of unstable.${follows ? " Only now does it send MsgAppResp." : ""}`},
     "acknowledged": {...receives, text: `${member} gets the MsgAppResp of ${peer}: the entry is on that member's disk.`},
     "committed": {flow: "receiving", way: follows ? `${receives.way} | raftLog` : "Step | raftLog", text: follows
       ? `${member} learns the new commit index from the leader.` : `A majority has the entry on disk, so ${member} commits it. It can no longer be lost.`},

@@ -6,10 +6,16 @@ import {tell} from "./steps.js";
 /** @import {Told} from "./steps.js" */
 /** @import {Step} from "./types.js" */
 
-/** @typedef {{title: string, content?: string, error?: string, steps: Step[]}} Story */
+/**
+ * A request, or the election for `term`.
+ * @typedef {{title: string, content?: string, error?: string, term?: number, steps: Step[]}} Story
+ */
+
+/** @param {Step} step */
+const label = ({name}) => name === "forced" ? "fsync" : name;
 
 /**
- * @param {(member: string, told: Told) => void} show marks a step in the picture
+ * @param {(story: Story, at: number, told: Told) => void} show marks a step in the picture
  * @param {() => void} closed
  */
 export function stepper(show, closed) {
@@ -30,13 +36,13 @@ export function stepper(show, closed) {
     at = to;
     const step = steps[at];
     const told = tell(step, steps, error);
-    fill(sentence, h("strong", null, `${at + 1} of ${steps.length}: ${step.name}.`), ` ${told.text} `,
+    fill(sentence, h("strong", null, `${at + 1} of ${steps.length}: ${label(step)}.`), ` ${told.text} `,
       step.nanos ? h("span", {class: "quiet"}, `After ${time(step.nanos / 1e9)}${step.thread && `, on ${step.thread}`}.`) : null);
     sentence.dataset.member = step.member;
     back.disabled = at === 0;
     next.disabled = at === steps.length - 1;
     track.querySelectorAll("button").forEach(one => one.setAttribute("aria-current", String(one.dataset.at === String(at))));
-    show(step.member, told);
+    show(story, at, told);
   }
 
   /** A line for each member, with a dot for each of its steps. */
@@ -45,7 +51,7 @@ export function stepper(show, closed) {
     fill(track, [...new Set(steps.map(step => step.member))].sort().map(member => h("div", null, h("span", {class: "text"}, member),
       steps.map((step, place) => step.member === member
         ? h("button", {type: "button", tabindex: -1, class: tell(step, steps, error).flow, "data-at": place,
-          title: step.name, "aria-label": `Step ${place + 1}: ${step.name}`, onclick: () => go(place)})
+          title: label(step), "aria-label": `Step ${place + 1}: ${label(step)}`, onclick: () => go(place)})
         : h("i")))));
   }
 

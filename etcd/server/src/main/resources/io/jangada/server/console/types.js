@@ -139,7 +139,8 @@
 
 /**
  * One step of a request or an election, on `member`. `nanos` counts from the first step; a step on an unrelated clock has none.
- * @typedef {{name: string, member: string, peer: string, thread: string, nanos?: number}} Step
+ * The steps of a write have its entry's `index`, if the member knows it.
+ * @typedef {{name: string, member: string, peer: string, thread: string, nanos?: number, index?: number}} Step
  */
 
 /** @typedef {{id: string, request: string, content: string, member: string, begun: string, tookNanos: number, error?: string}} Trace */

@@ -14,8 +14,10 @@ import java.util.OptionalLong;
  * @param peer the name of the other member that the step concerns; empty if there is none
  * @param thread empty if unknown
  * @param nanos the time since the first step; empty if the member's clock cannot be compared
+ * @param index the entry of the write; 0 for other steps, and if it is unknown
  */
-public record Step(String name, String member, String peer, String thread, OptionalLong nanos) {
+public record Step(String name, String member, String peer, String thread, OptionalLong nanos,
+        long index) {
 
     /** The steps as a JSON array. */
     public static JsonArray json(List<Step> steps) {
@@ -27,6 +29,9 @@ public record Step(String name, String member, String peer, String thread, Optio
             json.addProperty("peer", step.peer);
             json.addProperty("thread", step.thread);
             step.nanos.ifPresent(nanos -> json.addProperty("nanos", nanos));
+            if (step.index > 0) {
+                json.addProperty("index", step.index);
+            }
             all.add(json);
         }
         return all;
