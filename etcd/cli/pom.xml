@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jangada-cli</artifactId>
@@ -110,6 +110,29 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- For "jangada version". Sources without git give no file. -->
+      <plugin>
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <version>9.2.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>revision</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <useNativeGit>true</useNativeGit>
+          <dotGitDirectory>${root.dir}/.git</dotGitDirectory>
+          <failOnNoGitDirectory>false</failOnNoGitDirectory>
+          <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
+          <abbrevLength>8</abbrevLength>
+          <includeOnlyProperties>git.commit.id.abbrev,git.dirty</includeOnlyProperties>
+          <generateGitPropertiesFile>true</generateGitPropertiesFile>
+          <generateGitPropertiesFilename>${project.build.outputDirectory}/io/jangada/cli/git.properties</generateGitPropertiesFilename>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

@@ -2,6 +2,9 @@
 package io.jangada.cli;
 
 import io.jangada.server.config.Versions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
 
 /**
  * Prints the server's versions. The first line has etcd's version, since tools choose flag names by it. They ask before each start of a
@@ -21,10 +24,25 @@ public final class VersionLines {
         System.out.println("Java Version: " + Runtime.version());
         System.out.println(
                 "OS/Arch: " + System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
+        System.out.println("Git SHA: " + commit());
     }
 
     static String jangadaVersion() {
         String version = VersionLines.class.getPackage().getImplementationVersion();
         return version == null ? "unreleased" : version;
+    }
+
+    /* The build writes the file if the sources are a git checkout. */
+    private static String commit() {
+        Properties git = new Properties();
+        try (InputStream file = VersionLines.class.getResourceAsStream("git.properties")) {
+            if (file != null) {
+                git.load(file);
+            }
+        } catch (IOException unreadable) {
+            return "unknown";
+        }
+        return git.getProperty("git.commit.id.abbrev", "unknown")
+                + (Boolean.parseBoolean(git.getProperty("git.dirty")) ? "-dirty" : "");
     }
 }

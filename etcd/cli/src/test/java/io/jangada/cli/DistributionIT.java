@@ -47,6 +47,14 @@ class DistributionIT {
     }
 
     @Test
+    void versionNamesTheReleaseAndItsCommit() throws Exception {
+        String commit = Files.exists(Path.of("../../.git")) ? "[0-9a-f]{8}(-dirty)?" : "unknown";
+        assertThat(start(Path.of(Program.path()), Map.of(), "version").exits(0).lines())
+                .anyMatch(line -> line.matches("Jangada Version: \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?"))
+                .anyMatch(line -> line.matches("Git SHA: " + commit));
+    }
+
+    @Test
     void unknownFlagExitsWithTwoAndUnknownSubcommandWithOne() throws Exception {
         assertThat(start(etcd(), Map.of(), "--nope").awaitExit()).isEqualTo(2);
         assertThat(start(etcd(), Map.of(), "gateway", "start").awaitExit()).isEqualTo(1);
@@ -112,7 +120,7 @@ class DistributionIT {
     @Test
     void archiveContainsTheProgram() throws Exception {
         Program.Result listed = Program.run(Map.of(), List.of("tar", "-tvzf",
-                System.getProperty("jangada.archive", "target/jangada-0.1.0-SNAPSHOT.tar.gz")));
+                System.getProperty("jangada.archive", "target/jangada-0.4.0-SNAPSHOT.tar.gz")));
         assertThat(listed.exitCode()).as(listed.output()).isZero();
         for (String program : List.of("etcd", "etcdctl", "etcdutl", "jangada")) {
             assertThat(listed.output().lines()).anyMatch(line -> line.startsWith("-rwxr-xr-x")

@@ -59,7 +59,7 @@ record Release(String name, int version, Path launcher) {
     private static List<Listed> listed() throws IOException {
         return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> line.split(" ", 2))
+                .map(line -> line.split(" ", 3))
                 .map(words -> new Listed(words[0], Integer.parseInt(words[1]))).toList();
     }
 
