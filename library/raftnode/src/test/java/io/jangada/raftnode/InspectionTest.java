@@ -126,7 +126,8 @@ class InspectionTest {
 
         assertThat(kinds(winner, term)).containsSubsequence(Kind.PRE_CANDIDATE, Kind.PRE_VOTE_ASKED,
                 Kind.PRE_VOTE_RECEIVED, Kind.CANDIDATE, Kind.VOTE_ASKED, Kind.VOTE_RECEIVED,
-                Kind.LEADER, Kind.FIRST_COMMIT).containsOnlyOnce(Kind.FIRST_COMMIT);
+                Kind.LEADER, Kind.ACKNOWLEDGED, Kind.FIRST_COMMIT)
+                .containsOnlyOnce(Kind.FORCED, Kind.ACKNOWLEDGED, Kind.FIRST_COMMIT);
         assertThat(kinds(voter, term)).containsSubsequence(Kind.PRE_VOTE_GRANTED, Kind.VOTE_GRANTED,
                 Kind.FOLLOWS);
     }

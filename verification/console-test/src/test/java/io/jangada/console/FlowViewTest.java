@@ -111,7 +111,7 @@ class FlowViewTest {
         StepChecks.ofElection(page);
         screenshot(page, "election-" + name);
         if (isFilmed) {
-            film(page, film, "pre candidate", "vote granted", "leader");
+            film(page, film, "pre candidate", "vote granted", "leader", "first commit");
         }
 
         Pages.button(page, "Close").click();

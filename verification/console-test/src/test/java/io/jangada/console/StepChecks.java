@@ -24,7 +24,8 @@ final class StepChecks {
                 return all('.tabs[aria-label=Member] button').map(tab => {
                   tab.click();
                   const row = `.step-log[data-member=${tab.textContent}] `, followed = all('.followed');
-                  return [one('.step').dataset.member === tab.textContent ? dot.title : '', tab.textContent,
+                  const other = one('.step').textContent.includes(`MsgAppResp of ${tab.textContent}:`) ? 'known stable' : '';
+                  return [one('.step').dataset.member === tab.textContent ? dot.title : other, tab.textContent,
                     followed.map(mark => mark.closest('.box').dataset.box), followed.map(mark => mark.textContent).join(';'),
                     one(row + '.entry:last-child').className, one('[data-box=Step] b')?.textContent].join('|');
                 });
@@ -36,13 +37,14 @@ final class StepChecks {
             "forwarded", List.of("Ready", "network"), "sent", List.of("Ready", "network"),
             "written", List.of("Ready"), "applying", List.of("Ready"),
             "candidate", List.of("Ready"), "vote granted", List.of("Ready"));
-    private static final Map<String, String> ENTERS = Map.of("proposed", "propc", "appended",
-            "unstable",
-            "written", "WAL", "fsync", "Storage", "applying", "machine",
-            "candidate", "WAL", "vote granted", "WAL", "leader", "unstable", "first commit",
-            "raftLog");
+    private static final Map<String, List<String>> ENTERS = Map.of("proposed", List.of("propc"),
+            "appended", List.of("unstable"),
+            "written", List.of("WAL"), "fsync", List.of("Storage"), "known stable",
+            List.of("WAL", "Storage"), "applying", List.of("machine"),
+            "candidate", List.of("WAL"), "vote granted", List.of("WAL"), "leader",
+            List.of("unstable"));
     private static final Map<String, String> LEAVES = Map.of("forwarded", "propc", "appended",
-            "propc", "fsync", "unstable", "first commit", "unstable");
+            "propc", "fsync", "unstable", "known stable", "unstable");
     private static final Map<String, String> ROLES = Map.of("pre candidate", "pre-candidate",
             "pre vote asked", "pre-candidate",
             "candidate", "candidate", "vote asked", "candidate", "vote granted", "follower",
@@ -51,7 +53,7 @@ final class StepChecks {
     /**
      * One member at one step.
      *
-     * @param step empty if another member takes it
+     * @param step empty if another member takes it, but "known stable" if the leader hears this one acknowledge
      * @param boxes those that have what the page follows
      * @param texts what it is called there
      * @param cell the classes of its place in the member's log
@@ -76,6 +78,9 @@ final class StepChecks {
         String winner = all.stream().filter(seen -> seen.step.equals("leader")).findFirst()
                 .orElseThrow().member;
         byMember(all).forEach(StepChecks::checkBoxes);
+        byMember(all).forEach(StepChecks::checkLog);
+        assertThat(byMember(all)).as("a majority has the empty entry in the end")
+                .filteredOn(own -> own.getLast().boxes.contains("Storage")).hasSize(2);
         assertThat(all).filteredOn(seen -> ROLES.containsKey(seen.step))
                 .allMatch(seen -> seen.role.equals(ROLES.get(seen.step)));
         assertThat(all).filteredOn(seen -> seen.boxes.contains("WAL")).isNotEmpty()
@@ -86,28 +91,27 @@ final class StepChecks {
         Set<String> lasting = new HashSet<>();
         for (Seen seen : ofMember) {
             Optional.ofNullable(LEAVES.get(seen.step)).ifPresent(lasting::remove);
-            Optional.ofNullable(ENTERS.get(seen.step)).ifPresent(lasting::add);
+            lasting.addAll(ENTERS.getOrDefault(seen.step, List.of()));
             Set<String> expected = new HashSet<>(lasting);
             expected.addAll(PASSING.getOrDefault(seen.step, List.of()));
-            assertThat(seen.boxes).as("%s", seen).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(seen.boxes).as("%s", seen).hasSameElementsAs(expected);
         }
     }
 
     private static void checkLog(List<Seen> ofMember) {
-        Set<String> taken = new HashSet<>();
+        boolean isCommitted = false;
         for (Seen seen : ofMember) {
-            taken.add(seen.step);
+            isCommitted |= seen.step.contains("commit");
+            boolean isUnstable = seen.boxes.contains("unstable");
             assertThat(Stream.of("none", "unstable", "committed").map(seen.cell::contains))
                     .as("%s", seen)
-                    .containsExactly(!taken.contains("appended"), seen.boxes.contains("unstable"),
-                            taken.contains("committed"));
+                    .containsExactly(!isUnstable && !seen.boxes.contains("Storage"), isUnstable,
+                            isCommitted);
         }
     }
 
-    /* A member that answers too late has no steps. The page then shows what its acknowledgement implies. */
-    private static Stream<List<Seen>> byMember(List<Seen> all) {
-        return all.stream().collect(Collectors.groupingBy(Seen::member)).values().stream()
-                .filter(own -> own.stream().anyMatch(seen -> !seen.step.isEmpty()));
+    private static List<List<Seen>> byMember(List<Seen> all) {
+        return List.copyOf(all.stream().collect(Collectors.groupingBy(Seen::member)).values());
     }
 
     private static List<Seen> walk(Page page) {

@@ -29,7 +29,8 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
     private static final Set<Kind> REASONS = Set.of(Kind.LEADER_GONE, Kind.TIMEOUT_NOW);
     private static final Set<Kind> CAMPAIGNING = Set.of(Kind.PRE_CANDIDATE, Kind.PRE_VOTE_ASKED,
             Kind.PRE_VOTE_RECEIVED, Kind.CANDIDATE, Kind.VOTE_ASKED, Kind.VOTE_RECEIVED,
-            Kind.LEADER,
+            Kind.LEADER);
+    private static final Set<Kind> LEADING = Set.of(Kind.FORCED, Kind.ACKNOWLEDGED,
             Kind.FIRST_COMMIT);
 
     /** Empty if no member remembers an election that it won. */
@@ -51,7 +52,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 case PRE_VOTE_ASKED, VOTE_ASKED -> answer(step, names).ifPresent(unheard::add);
                 case PRE_VOTE_RECEIVED, VOTE_RECEIVED ->
                     answer(step, names).filter(unheard::remove).ifPresent(steps::add);
-                case CANDIDATE, FIRST_COMMIT -> {
+                case CANDIDATE, FORCED, ACKNOWLEDGED, FIRST_COMMIT -> {
                     steps.addAll(unheard);
                     unheard.clear();
                 }
@@ -62,7 +63,8 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                     OptionalLong.of(step.nanos() - campaign.getFirst().nanos())));
         }
         steps.addAll(unheard);
-        int end = campaign.getLast().kind() == Kind.FIRST_COMMIT ? steps.size() - 1 : steps.size();
+        int end = steps.size()
+                - (int) campaign.stream().map(ElectionStep::kind).filter(LEADING::contains).count();
         steps.addAll(end, recorded.keySet().stream()
                 .flatMap(member -> last(member, EnumSet.of(Kind.FOLLOWS), names).stream())
                 .toList());
@@ -74,7 +76,8 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
         List<ElectionStep> all = recorded.getOrDefault(winner, List.of());
         List<ElectionStep> campaign = new ArrayList<>();
         for (ElectionStep step : all) {
-            if (step.term() == term && CAMPAIGNING.contains(step.kind())) {
+            if (step.term() == term
+                    && (CAMPAIGNING.contains(step.kind()) || LEADING.contains(step.kind()))) {
                 if (step.kind() == Kind.PRE_CANDIDATE) {
                     campaign.clear(); // An earlier pre-vote has failed.
                 }

@@ -9,13 +9,15 @@
  * @property {boolean} isRecorded whether the story has any step of this member
  * @property {string} role empty if the steps do not tell
  * @property {string} vote the member for which it has voted in the election's term
- * @property {string[]} heard the members whose acknowledgement or vote it has counted
+ * @property {string[]} heard the members whose vote, or whose confirmation of a read, it has counted
+ * @property {string[]} acknowledged the members that have told it that they have stored the entry
  */
 
-/** A member's record may lack steps, because it keeps only the latest ones. @type {Record<string, string[]>} */
+/** The steps that each step implies. An election does not record them all, and a busy member forgets the oldest. @type {Record<string, string[]>} */
 const implied = {
   "sent": ["appended"], "written": ["appended"], "forced": ["appended", "written"], "committed": ["appended"],
   "applying": ["appended", "committed"], "applied": ["appended", "committed", "applying"],
+  "leader": ["appended"], "first commit": ["committed"],
 };
 
 /** @type {Record<string, string>} */
@@ -47,8 +49,10 @@ function take(state, {name, member, peer}) {
   state.role = roles[name] ?? state.role;
   if (name === "pre candidate" || name === "candidate") {
     state.heard = [member];
-  } else if (["pre vote received", "vote received", "acknowledged", "confirmed"].includes(name)) {
+  } else if (["pre vote received", "vote received", "confirmed"].includes(name)) {
     state.heard.push(peer);
+  } else if (name === "acknowledged") {
+    state.acknowledged.push(peer);
   }
   if (name === "candidate" || name === "vote granted") {
     state.vote = peer || member;
@@ -64,7 +68,7 @@ function take(state, {name, member, peer}) {
 export function stateAt(story, at, member) {
   const past = story.steps.slice(0, at + 1);
   /** @type {State} */
-  const state = {done: new Set(), isRecorded: story.steps.some(step => step.member === member), role: "", vote: "", heard: []};
+  const state = {done: new Set(), isRecorded: story.steps.some(step => step.member === member), role: "", vote: "", heard: [], acknowledged: []};
   past.filter(step => step.member === member).forEach(step => take(state, step));
   const isNamedBy = (/** @type {string} */ name) => past.some(step => step.name === name && step.peer === member);
   if (isNamedBy("leader gone") && state.done.size === 0) {
@@ -73,8 +77,10 @@ export function stateAt(story, at, member) {
   if (isNamedBy("acknowledged")) {
     state.done.add("forced");
   }
-  if (kindOf(story) === "write") {
+  if (kindOf(story) !== "read") {
     [...state.done].flatMap(name => implied[name] ?? []).forEach(name => state.done.add(name));
+  }
+  if (kindOf(story) === "write") {
     const leader = leaderIn(story.steps);
     state.role = member === leader ? "leader" : leader && state.isRecorded ? "follower" : "";
   }

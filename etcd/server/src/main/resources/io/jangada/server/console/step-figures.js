@@ -15,12 +15,12 @@ import {kindOf, stateAt} from "./replay.js";
 const followed = text => h("span", {class: "followed"}, text);
 
 /**
- * The entry of a write. One that has failed may have no index.
+ * The followed entry. A write that has failed may have no index.
  * @param {Story} story
  */
-export function entryName({steps}) {
+export function entryName({steps, term}) {
   const index = steps.find(step => step.index)?.index;
-  return index ? `entry ${number(index)}` : "the entry";
+  return index ? `entry ${number(index)}` : term ? "empty entry" : "the entry";
 }
 
 /**
@@ -81,18 +81,19 @@ function client({error}, {done}) {
 }
 
 /**
+ * Where the entry of a write or of a new leader is.
  * @param {Story} story
  * @param {State} state
  * @returns {Contents}
  */
-function ofWrite(story, {done, role, heard}) {
+function ofEntry(story, {done, role, acknowledged}) {
   const entry = () => followed(entryName(story));
   const isOpen = done.has("proposed") && !done.has("answered");
   const marks = [["in the log", "appended"], ["stable", "forced"], ["committed", "committed"], ["applied", "applied"]];
   return {
     Propose: isOpen && "waits for the result",
     propc: isOpen && !done.has("appended") && !done.has("forwarded") && followed("the command"),
-    Step: lines(figure(role), heard.length > 0 && ["acknowledged by ", figure(heard.join(", "))]),
+    Step: lines(figure(role), acknowledged.length > 0 && ["acknowledged by ", figure(acknowledged.join(", "))]),
     unstable: done.has("appended") && !done.has("forced") && entry(),
     WAL: done.has("written") && lines(entry(), done.has("forced") ? "fsync done" : "waits for fsync"),
     Storage: done.has("forced") && entry(),
@@ -114,19 +115,18 @@ function ofRead(ignored, {done, heard}) {
 }
 
 /**
- * No step tells when the empty entry becomes stable, so it leaves unstable with the leader's next step.
  * @param {Story} story
  * @param {State} state
  * @returns {Contents}
  */
-function ofElection({term = 0}, {done, role, vote, heard}) {
+function ofElection(story, state) {
+  const {term} = story, {done, role, vote, heard} = state;
   const hasNewTerm = vote !== "" || done.has("follows") || done.has("vote refused");
   return {
+    ...ofEntry(story, state),
     Step: lines(figure(role), done.size > 0 && (hasNewTerm ? ["term ", figure(number(term))] : `not yet in term ${number(term)}`),
       heard.length > 0 && [hasNewTerm ? "votes of " : "pre-votes of ", figure(heard.join(", "))]),
-    WAL: vote !== "" && lines(`term ${number(term)}`, followed(`vote for ${vote}`)),
-    unstable: done.has("leader") && !done.has("first commit") && followed("the empty entry"),
-    raftLog: done.has("first commit") && lines(["committed", followed("the empty entry")]),
+    WAL: lines(vote !== "" && followed(`vote for ${vote}`), done.has("written") && followed(entryName(story))),
   };
 }
 
@@ -140,6 +140,6 @@ function ofElection({term = 0}, {done, role, vote, heard}) {
 export function stepFigures(story, at, member) {
   const state = stateAt(story, at, member);
   const step = story.steps[at];
-  const lasting = {write: ofWrite, read: ofRead, election: ofElection}[kindOf(story)];
+  const lasting = {write: ofEntry, read: ofRead, election: ofElection}[kindOf(story)];
   return {client: client(story, state), ...lasting(story, state), ...step.member === member && passing(story, step, state)};
 }

@@ -1,6 +1,5 @@
 // How far each member has come with the followed entry, or with the election, at one step.
 import {fill, h, say} from "./dom.js";
-import {number} from "./figures.js";
 import {kindOf, stateAt} from "./replay.js";
 import {entryName} from "./step-figures.js";
 
@@ -15,7 +14,7 @@ const stages = {
 
 const legends = {
   write: "The entry is dashed until it is stable, and hollow until it is committed. ",
-  election: "Only the winner records its empty entry in an election. ",
+  election: "A follower shows the empty entry once the leader has its acknowledgement. ",
   read: "This request adds nothing to the logs. ",
 };
 
@@ -25,14 +24,9 @@ const legends = {
  * @param {State} state
  */
 function cells(story, {done}) {
-  const isWrite = kindOf(story) === "write";
-  const isThere = done.has(isWrite ? "appended" : "leader");
-  const isCommitted = done.has(isWrite ? "committed" : "first commit");
-  const isStable = isWrite ? done.has("forced") : isCommitted;
-  return h("div", {class: "entries"}, h("span", {class: "entry earlier"}, "earlier entries"), isThere
-    ? h("span", {class: `entry${isStable ? "" : " unstable"} ${isCommitted ? "committed" : "uncommitted"}`},
-      isWrite ? entryName(story) : `empty, term ${number(story.term)}`)
-    : h("span", {class: "entry none"}));
+  const state = `${done.has("forced") ? "stable" : "unstable"} ${done.has("committed") ? "committed" : "uncommitted"}`;
+  return h("div", {class: "entries"}, h("span", {class: "entry earlier"}, "earlier entries"),
+    done.has("appended") ? h("span", {class: `entry ${state}`}, entryName(story)) : h("span", {class: "entry none"}));
 }
 
 /**
@@ -46,7 +40,7 @@ function row(story, at, member, all) {
   const isReached = (/** @type {string[]} */ names) => names.some(name => state.done.has(name));
   return h("div", {class: "step-log", "data-member": member},
     h("div", {class: "whose"}, h("strong", null, member), " ", state.role && h("span", {class: state.role === "leader" ? "chip main" : "chip"}, state.role),
-      !state.isRecorded && h("div", {class: "quiet"}, "has told no steps")),
+      !state.isRecorded && h("div", {class: "quiet"}, "no recorded steps")),
     cells(story, state),
     h("ol", {class: "stages"}, all.map(([label, ...names]) => h("li", {class: isReached(names) && "reached"}, label))));
 }

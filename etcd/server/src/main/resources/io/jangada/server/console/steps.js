@@ -107,5 +107,5 @@ export function tell(step, all, error) {
       text: error ? `The request fails. ${step.member} answers with ${error}` : `${step.member} answers the client.`};
   }
   const isWrite = all.some(one => one.name === "proposed");
-  return (isWrite ? ofWrite(step, all) : ofRead(step) ?? ofElection(step, all)) ?? {flow: "", way: "", text: `${step.member}: ${step.name}.`};
+  return (isWrite ? ofWrite(step, all) : ofRead(step) ?? ofElection(step, all) ?? ofWrite(step, all)) ?? {flow: "", way: "", text: `${step.member}: ${step.name}.`};
 }

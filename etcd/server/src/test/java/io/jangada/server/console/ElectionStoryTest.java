@@ -30,7 +30,8 @@ class ElectionStoryTest {
                 step(Kind.PRE_VOTE_ASKED, 2, 5, 111), step(Kind.PRE_VOTE_ASKED, 3, 5, 112),
                 step(Kind.PRE_VOTE_RECEIVED, 2, 5, 113), step(Kind.CANDIDATE, 0, 5, 114),
                 step(Kind.VOTE_ASKED, 2, 5, 115), step(Kind.VOTE_RECEIVED, 2, 5, 116),
-                step(Kind.LEADER, 0, 5, 117), step(Kind.FIRST_COMMIT, 0, 5, 118));
+                step(Kind.LEADER, 0, 5, 117), step(Kind.FORCED, 0, 5, 118),
+                step(Kind.ACKNOWLEDGED, 2, 5, 119), step(Kind.FIRST_COMMIT, 0, 5, 120));
         List<ElectionStep> voter = List.of(step(Kind.PRE_VOTE_REFUSED, 1, 5, -9),
                 step(Kind.PRE_VOTE_GRANTED, 1, 5, -8), step(Kind.VOTE_GRANTED, 1, 5, -7),
                 step(Kind.FOLLOWS, 1, 5, -6));
@@ -39,7 +40,8 @@ class ElectionStoryTest {
                 "m1 pre candidate @10", "m1 pre vote asked m2 @11", "m1 pre vote asked m3 @12",
                 "m2 pre vote granted m1", "m1 pre vote received m2 @13", "m1 candidate @14",
                 "m1 vote asked m2 @15", "m2 vote granted m1", "m1 vote received m2 @16",
-                "m1 leader @17", "m2 follows m1", "m1 first commit @18");
+                "m1 leader @17", "m2 follows m1", "m1 forced @18", "m1 acknowledged m2 @19",
+                "m1 first commit @20");
     }
 
     @Test

@@ -24,6 +24,7 @@ record CoreEvents(RaftTracer refusals, long self, Track track,
     @Override
     public void appended(EntryId last) {
         track.mark(Kind.APPENDED, self, last.index());
+        elections.appended(last.index());
     }
 
     @Override
@@ -34,6 +35,7 @@ record CoreEvents(RaftTracer refusals, long self, Track track,
 
     @Override
     public void acknowledged(long from, long index) {
+        elections.stored(from == self ? 0 : from, index);
         if (from != self) { // The leader's own acknowledgement only repeats the force.
             track.mark(Kind.ACKNOWLEDGED, from, index);
         }

@@ -15,6 +15,8 @@ final class Elections {
     private final ArrayDeque<ElectionStep> steps = new ArrayDeque<>(0);
     /** The term that this member has won, until it commits an entry or loses the leadership; otherwise 0. */
     private long wonTerm;
+    /** The last index of the log. While {@link #wonTerm} is set, it stays at the first entry of that term. */
+    private long index;
 
     Elections(Clock clock) {
         this.clock = clock;
@@ -30,6 +32,27 @@ final class Elections {
     void won(long term) {
         add(ElectionStep.Kind.LEADER, 0, term);
         wonTerm = term;
+    }
+
+    /** The core reports a leader's first entry before it reports the leader. */
+    void appended(long last) {
+        if (wonTerm == 0) {
+            index = last;
+        }
+    }
+
+    /** The log of {@code peer} is durable up to {@code last}. Peer 0 is this member. */
+    void stored(long peer, long last) {
+        if (wonTerm != 0 && last >= index) {
+            addOnce(peer == 0 ? ElectionStep.Kind.FORCED : ElectionStep.Kind.ACKNOWLEDGED, peer);
+        }
+    }
+
+    private void addOnce(ElectionStep.Kind kind, long peer) {
+        if (steps.stream().noneMatch(
+                step -> step.kind() == kind && step.peer() == peer && step.term() == wonTerm)) {
+            add(kind, peer, wonTerm);
+        }
     }
 
     void becameFollower() {

@@ -40,6 +40,10 @@ public record ElectionStep(Kind kind, long peer, long term, long nanos) {
         LEADER,
         /** This member has learned that the peer leads. */
         FOLLOWS,
+        /** This member has the first entry of its term on its disk. */
+        FORCED,
+        /** The peer has the first entry of this member's term on its disk. */
+        ACKNOWLEDGED,
         /** This member has committed the first entry of its term. */
         FIRST_COMMIT
     }
