@@ -765,7 +765,7 @@
               <skip>${release.skip}</skip>
               <!-- A comment need not repeat each parameter's name. -->
               <doclint>all,-missing</doclint>
-              <!-- Not API: docs/java-api.md. -->
+              <!-- Not API: docs/reference/java-api.md. -->
               <excludePackageNames>*.internal:*.internal.*:*.internal.*.*</excludePackageNames>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>

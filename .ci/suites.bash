@@ -13,18 +13,18 @@ own_files() {
   local cli_tests=etcd/cli/src/test/java/io/jangada/cli
   case $1 in
     tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
-    program) echo etcd/cli docs/operating.md docs/troubleshooting.md ;;
+    program) echo etcd/cli docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,troubleshooting}.md ;;
     moves)
       echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
         "$cli_tests"/{internal/migrate,EarlierMoveIT.java}
       ;;
     older-upgrades)
-      echo config/releases.txt verification/build-release docs/operating.md "$server/apply/ApplyRules.java" \
+      echo config/releases.txt verification/build-release docs/upgrading.md "$server/apply/ApplyRules.java" \
         "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \
         "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
     packages)
-      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/{kubeadm,moving}.md \
+      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/server/{kubeadm,moving,disasters}.md \
         verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;

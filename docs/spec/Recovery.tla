@@ -1,6 +1,6 @@
 ------------------------------- MODULE Recovery -------------------------------
 (*
-Changes of membership, and members that lose data: docs/recovery.md says the same in words.
+Changes of membership, and members that lose data: docs/internals/recovery.md says the same in words.
 
 A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, damaged or put back to an older copy does
 not remember all of its promises. It must make no new ones before the leader has made it a learner, and then a voter again.

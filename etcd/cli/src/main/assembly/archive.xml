@@ -33,7 +33,7 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
-        <include>docs/*.md</include>
+        <include>docs/**/*.md</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -1,4 +1,4 @@
-# What the tests of docs/moving.md share. MovingPageIT runs them in a network of their own, and in a folder with the page's blocks of code.
+# What the tests of docs/server/moving.md share. MovingPageIT runs them in a network of their own, and in a folder with the page's blocks of code.
 set -euo pipefail
 trap '[ $? = 0 ] || tail -n 20 ./*.log' EXIT
 ip link set lo up

@@ -74,7 +74,7 @@ size_heap() {
   if [ $((2 * heap)) -gt "$memory" ]; then memory=$((2 * heap < available ? 2 * heap : available)); fi
 }
 
-# The heap leaves room for the JVM itself, for RocksDB and for the buffers of connections: docs/operating.md has a table.
+# The heap leaves room for the JVM itself, for RocksDB and for the buffers of connections: docs/server/sizing.md has a table.
 derive_heap() {
   if [ "$memory" -ge $((2 * GIB)) ]; then
     heap=$((memory / 2 < 16 * GIB ? memory / 2 : 16 * GIB))

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Follows docs/kubeadm.md with the real kubeadm. The test stands in for the kubelet: it runs the pod's command in the image, with the pod's
+ * Follows docs/server/kubeadm.md with the real kubeadm. The test stands in for the kubelet: it runs the pod's command in the image, with the pod's
  * mounts and probes. The node has a network of its own, since kubeadm fixes the ports.
  */
 @Tag("thorough")
@@ -111,7 +111,7 @@ class KubeadmIT {
     /** The page's first block of code that has {@code words}. */
     private static String block(String words) throws IOException {
         return Pattern.compile("(?s)```\\w*\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/kubeadm.md"))).results()
+                .matcher(Files.readString(Path.of("../docs/server/kubeadm.md"))).results()
                 .map(found -> found.group(1).stripIndent()).filter(code -> code.contains(words))
                 .findFirst().orElseThrow();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs each block of code in docs/moving.md. The scripts in {@code src/test/resources/moving} supply the clusters. */
+/** Runs each block with a language in docs/server/moving.md and disasters.md. The scripts in {@code src/test/resources/moving} supply the clusters. */
 @Tag("thorough")
 @Tag("packages")
 class MovingPageIT {
@@ -25,7 +25,8 @@ class MovingPageIT {
         Path blocks = Files.createDirectory(folder.resolve("blocks"));
         Path used = Files.createDirectory(folder.resolve("used"));
         Matcher block = Pattern.compile("(?s)```\\w+\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/moving.md")));
+                .matcher(Files.readString(Path.of("../docs/server/moving.md"))
+                        + Files.readString(Path.of("../docs/server/disasters.md")));
         while (block.find()) {
             Files.writeString(blocks.resolve("at" + block.start()), block.group(1).stripIndent());
         }

@@ -98,7 +98,7 @@ public final class Main {
     }
 
     /** A command line with all commands. */
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         return commandLine(Tool.JANGADA, Tool.JANGADA.commands());
     }
 

@@ -45,7 +45,7 @@ class LargeStoreIT {
     private static final List<Integer> VALUE_BYTES = List.of(1_000, 100_000, 1_000_000);
     private static final String QUOTA = "--quota-backend-bytes=17179869184";
     private static final String SERVED = "served";
-    /** Served, refused as docs/limits.md says, or too late: a comparison of a whole prefix keeps the apply loop busy for seconds. */
+    /** Served, refused as docs/reference/limits.md says, or too late: a comparison of a whole prefix keeps the apply loop busy for seconds. */
     private static final String ORDERLY = SERVED
             + "|etcdserver: (too many requests|request is too large|request timed out)";
 

@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One machine of docs/operating.md, which gives that page's commands to a shell. Machine N has member mN and the address 10.0.0.N. Only
+ * One machine of the server's manual, which gives its commands to a shell. Machine N has member mN and the address 10.0.0.N. Only
  * addresses, paths and placeholders change on the way: addresses become ports of loopback, and paths move into the machine's folder. For
  * one thread.
  */

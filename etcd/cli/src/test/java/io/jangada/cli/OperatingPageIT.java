@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/operating.md with real processes. It reads each command from the page, and gives it to the shell of a {@link Machine}. A test
+ * Follows the pages on operating with real processes. It reads each command from the page, and gives it to the shell of a {@link Machine}. A test
  * fails if it leaves out a command of its sections, and {@link RecipesTest} fails if a section has no test.
  */
 @Tag("thorough")
@@ -44,16 +44,17 @@ class OperatingPageIT {
     private static final String INSTALLING = "Installing";
     private static final String STARTING = "Starting a cluster";
     private static final String CHECKING = "Checking a member or a cluster";
+    private static final String LAGGING = "Which follower lags";
     private static final String JUDGING = "How a member judges itself";
     private static final String FINDING = "Finding the members by a registry or by DNS";
     private static final String DISKS = "When disks die";
     private static final String CHANGING = "Changing the members";
     private static final String MAJORITY = "After the loss of a majority";
     private static final String FORCING = "Forcing a new cluster";
-    private static final String UPGRADING = "Upgrading";
+    private static final String UPGRADING = "Upgrading a cluster";
     private static final String BACKUPS = "Backups";
     private static final String RESTORING = "Restoring";
-    private static final String FROM_ETCD = "From etcd to Jangada, and back";
+    private static final String FROM_ETCD = "Importing the data directories";
     private static final String BY_SNAPSHOT = "By a snapshot";
     private static final String LOGS = "Logs";
     private static final String SLOW = "Why was this write slow?";
@@ -76,7 +77,7 @@ class OperatingPageIT {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
-    private final Recipes page = Recipes.ofOperatingPage();
+    private final Recipes page = Recipes.ofOperatingPages();
     private final List<Machine> machines = new ArrayList<>();
     /** What the cluster has acknowledged. */
     private final Map<String, String> written = new TreeMap<>();
@@ -120,7 +121,8 @@ class OperatingPageIT {
 
     /** One cluster goes through all that may happen to it. */
     @Test
-    @Runs({STARTING, CHECKING, JUDGING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY, RESTORING,
+    @Runs({STARTING, CHECKING, LAGGING, JUDGING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY,
+        RESTORING,
         FORCING})
     void clusterKeepsItsWritesThroughAllRecipes(TestInfo test) throws Exception {
         String start = command(STARTING, "jangada server --name m1");
@@ -155,6 +157,8 @@ class OperatingPageIT {
         start(start, 1, 2, 3);
         write(machine(1), "started");
         assertNoProblem(machine(2).attempt(command(CHECKING, "jangada doctor")));
+        assertThat(machine(1).run(command(LAGGING, "jangada endpoint status"))).contains(
+                page.quoted(LAGGING, "RAFT APPLIED INDEX"), machine(2).id(), machine(3).id());
         assertThat(machine(1).run(command(JUDGING, "curl"))).contains("\"certificates\"")
                 .doesNotContain("problem");
         assertThat(machine(1).run(command(LOGS, "etcdctl member list"))).contains(machine(2).id());
@@ -342,6 +346,9 @@ class OperatingPageIT {
         machines.forEach(machine -> machine.install(older.launcher()));
         start(start, 1, 2, 3);
 
+        machine(1).with("FILE", folder.resolve("backup"))
+                .run(command(UPGRADING, "jangada snapshot save"));
+        assertThat(folder.resolve("backup")).isNotEmptyFile();
         restartWith(Release.THIS_BUILD, machine(1), start);
         restartWith(older, machine(1), start);
         for (Machine machine : machines(1, 2, 3)) {

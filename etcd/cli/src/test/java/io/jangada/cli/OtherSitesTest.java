@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The advice of docs/console.md about the pages of other sites. The requests are those that a browser sends for such a page. It sends a POST
+ * The advice of docs/server/console.md about the pages of other sites. The requests are those that a browser sends for such a page. It sends a POST
  * with the type text/plain without asking first (Fetch standard: CORS-safelisted request-header).
  */
 class OtherSitesTest {

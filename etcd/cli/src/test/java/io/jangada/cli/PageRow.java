@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A row of a table in docs/troubleshooting.md. Immutable.
+ * A row of a table in docs/server/troubleshooting.md. Immutable.
  *
  * @param messages quoted in its first column
  * @param diagnosis its second column: what the doctor says
  */
 record PageRow(List<String> messages, String diagnosis) {
-    private static final Path PAGE = Path.of("../../docs/troubleshooting.md");
+    private static final Path PAGE = Path.of("../../docs/server/troubleshooting.md");
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
     /** The rows of all tables, without their headings. */

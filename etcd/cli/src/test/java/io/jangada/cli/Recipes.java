@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The commands of a page, by section, and which of them a test has taken. For one thread.
@@ -21,6 +22,9 @@ import java.util.regex.Pattern;
  * output. Code within a sentence or a table is a command if it has several words, and the first is the name of a program.
  */
 final class Recipes {
+    private static final List<String> OPERATING_PAGES = List.of("server/installing",
+            "server/running", "server/sizing", "server/monitoring", "server/slow-requests",
+            "server/backups", "server/disasters", "reference/ports");
     private static final Pattern HEADING = Pattern.compile("(?m)^(?=#+ )");
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w*\n(.*?)```");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -46,8 +50,26 @@ final class Recipes {
         }
     }
 
-    static Recipes ofOperatingPage() throws IOException {
-        return new Recipes(Files.readString(Path.of("../../docs/operating.md")));
+    /** The blocks that are marked {@code sh} are left to MovingPageIT. */
+    static Recipes ofOperatingPages() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String page : OPERATING_PAGES) {
+            text.append(read(page));
+        }
+        text.append(chapter("server/moving", "Importing the data directories"))
+                .append(chapter("server/moving", "By a snapshot"))
+                .append(chapter("upgrading", "Upgrading a cluster"));
+        return new Recipes(text.toString().replaceAll("(?s)```sh\n.*?```", ""));
+    }
+
+    private static String chapter(String page, String title) throws IOException {
+        return Stream.of(read(page).split("(?m)^(?=## )", -1))
+                .filter(chapter -> chapter.startsWith("## " + title + "\n")).findFirst()
+                .orElseThrow();
+    }
+
+    private static String read(String page) throws IOException {
+        return Files.readString(Path.of("../../docs", page + ".md"));
     }
 
     private void readBlock(String section, String block) {

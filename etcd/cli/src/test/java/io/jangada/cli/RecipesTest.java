@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that no command of docs/operating.md escapes {@link OperatingPageIT}. */
+/** Tests that no command of the pages on operating escapes {@link OperatingPageIT}. */
 class RecipesTest {
     @Test
     void eachSectionWithCommandsHasATest() throws IOException {
         assertThat(Stream.of(OperatingPageIT.class.getDeclaredMethods())
                 .map(method -> method.getAnnotation(OperatingPageIT.Runs.class))
                 .filter(Objects::nonNull).flatMap(runs -> Stream.of(runs.value())))
-                .containsExactlyInAnyOrderElementsOf(Recipes.ofOperatingPage().sections());
+                .containsExactlyInAnyOrderElementsOf(Recipes.ofOperatingPages().sections());
     }
 
     @Test

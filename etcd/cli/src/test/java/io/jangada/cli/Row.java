@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Marks a test as the scenario for a row of docs/troubleshooting.md. The test gets a {@link Scene}. */
+/** Marks a test as the scenario for a row of docs/server/troubleshooting.md. The test gets a {@link Scene}. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Test

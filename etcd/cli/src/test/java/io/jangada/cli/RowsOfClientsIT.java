@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md about slow requests, and clients that are refused. */
+/** The rows of docs/server/troubleshooting.md about slow requests, and clients that are refused. */
 @Tag("program")
 class RowsOfClientsIT {
     private static final String LITTLE_MEMORY = "--max-pending-response-bytes=100000";

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md in which the files of a member are damaged, lost or copied. */
+/** The rows of docs/server/troubleshooting.md in which the files of a member are damaged, lost or copied. */
 @Tag("program")
 class RowsOfDamageIT {
     private static final String VOTES_AGAIN = "member has caught up and votes again";

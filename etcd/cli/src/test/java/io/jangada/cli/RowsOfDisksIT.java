@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md about disks, space, and state machines that lag. */
+/** The rows of docs/server/troubleshooting.md about disks, space, and state machines that lag. */
 @Tag("program")
 class RowsOfDisksIT {
     private static final String MEGABYTE = "x".repeat(1_000_000);

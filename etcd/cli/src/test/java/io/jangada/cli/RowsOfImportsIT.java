@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md in which a member does not start on a directory of etcd. */
+/** The rows of docs/server/troubleshooting.md in which a member does not start on a directory of etcd. */
 @Tag("program")
 class RowsOfImportsIT {
     /** A killed etcd 3.7.1, whose log has eight entries more than its database. */

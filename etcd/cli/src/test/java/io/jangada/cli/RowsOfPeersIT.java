@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md in which members are not connected. */
+/** The rows of docs/server/troubleshooting.md in which members are not connected. */
 @Tag("program")
 class RowsOfPeersIT {
     private static final String HERE = "127.0.0.1";

@@ -20,7 +20,7 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/troubleshooting.md in which there is no leader, or a member does not vote, or stops. */
+/** The rows of docs/server/troubleshooting.md in which there is no leader, or a member does not vote, or stops. */
 @Tag("program")
 class RowsOfVotesIT {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("program")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StopIT {
-    /** The promise of docs/operating.md, "Stopping a member". */
+    /** The promise of docs/server/running.md, "Stopping a member". */
     private static final Duration WAIT_MAX = Duration.ofMillis(1_500);
 
     @AutoClose

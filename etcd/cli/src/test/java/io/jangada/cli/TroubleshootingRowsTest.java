@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each row of docs/troubleshooting.md has a scenario, which brings it about and checks what the doctor says: see {@link Scene}. */
+/** Each row of docs/server/troubleshooting.md has a scenario, which brings it about and checks what the doctor says: see {@link Scene}. */
 class TroubleshootingRowsTest {
     private static final List<Class<?>> SCENARIOS = List.of(RowsOfStartsIT.class,
             RowsOfImportsIT.class, RowsOfPeersIT.class, RowsOfVotesIT.class, RowsOfDisksIT.class,

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A running member: consensus, store and API in this process. docs/embedding-server.md shows its use. Thread-safe. */
+/** A running member: consensus, store and API in this process. docs/library/embedding-server.md shows its use. Thread-safe. */
 public final class EtcdServer implements AutoCloseable {
     private final RunningServer running;
 
@@ -126,7 +126,7 @@ public final class EtcdServer implements AutoCloseable {
 
     /**
      * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests, and closes its files. It waits only
-     * briefly for peers, but a slow disk can delay it without limit (docs/operating.md, "Stopping a member"). Idempotent.
+     * briefly for peers, but a slow disk can delay it without limit (docs/server/running.md, "Stopping a member"). Idempotent.
      */
     @Override
     public void close() {

@@ -37,7 +37,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A counter with a RocksDB database of its own, as docs/state-on-disk.md shows it. Each command adds one. The lock keeps a restore from
+ * A counter with a RocksDB database of its own, as docs/library/state-on-disk.md shows it. Each command adds one. The lock keeps a restore from
  * closing the database while a background thread uses it.
  */
 final class RocksCounter implements StagedStateMachine<Long>, AutoCloseable {

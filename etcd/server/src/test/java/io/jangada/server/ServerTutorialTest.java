@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of docs/embedding-server.md. */
+/** The code of docs/library/embedding-server.md. */
 class ServerTutorialTest {
     private static final String ANY_PORT = "http://127.0.0.1:0";
 

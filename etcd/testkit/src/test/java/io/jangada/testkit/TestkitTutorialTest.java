@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The code of docs/testkit.md. */
+/** The code of docs/library/testkit.md. */
 class TestkitTutorialTest {
     private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
     private static final ByteSequence VALUE = ByteSequence.from("value", UTF_8);

@@ -174,7 +174,7 @@ class RoutingTest {
         assertThat(process.waitFor()).isZero();
     }
 
-    /** The program of docs/client.md. */
+    /** The program of docs/library/client.md. */
     static final class Program {
         private Program() {}
 

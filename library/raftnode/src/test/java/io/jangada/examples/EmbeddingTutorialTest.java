@@ -21,6 +21,7 @@ import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.RecoveryPlan;
 import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.SessionAnswer;
@@ -46,10 +47,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/embedding.md, on a real disk and real sockets. */
+/** The examples of docs/library/embedding.md, on a real disk and real sockets. */
 class EmbeddingTutorialTest {
 
     /** Stock by article; a command is an article and by how much its stock changes. */
@@ -340,6 +342,26 @@ class EmbeddingTutorialTest {
         oldMembersReturnAndWrite(alone);
         assertThat(tell(joined.propose(Bytes.utf8("apples 1")).join())).isEqualTo("now 7");
         assertThat(node.status().confState().voters()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    @Tag("thorough")
+    void oneSurvivorRecoversItsGroupInPlace() throws IOException {
+        GroupConfig config = GroupConfig.builder(1, GroupStart.NEW, openThree()).build();
+        RaftHost host = hosts.getFirst();
+        RaftNode<Integer> node = host.start(config, new MemoryStateMachine<>(new Stock()));
+        for (RaftHost other : hosts.subList(1, 3)) {
+            other.start(config, new MemoryStateMachine<>(new Stock()));
+        }
+        assertThat(tell(node.propose(Bytes.utf8("apples 5")).join())).isEqualTo("now 5");
+        hosts.subList(1, 3).forEach(RaftHost::close);
+
+        RecoveryPlan plan = node.planRecovery().join();
+        host.stop(plan.group()).join();
+        host.recover(plan);
+        node = host.start(config, new MemoryStateMachine<>(new Stock()));
+
+        assertThat(tell(node.propose(Bytes.utf8("apples 1")).join())).isEqualTo("now 6");
     }
 
     /**

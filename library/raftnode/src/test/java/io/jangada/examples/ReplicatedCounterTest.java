@@ -48,14 +48,17 @@ class ReplicatedCounterTest {
     }
 
     static String count(Path directory) throws IOException {
+        long clusterId = 7; // Any number, the same on all hosts. It keeps other clusters out.
+        long groupId = 1; // A host can run many groups.
+        List<HostPort> anyFreePort = List.of(new HostPort("127.0.0.1", 0));
         List<RaftHost> hosts = new ArrayList<>();
-        for (long id = 1; id <= 3; id++) {
-            hosts.add(RaftHost.builder(7, id, directory.resolve("member" + id))
-                    .listen(List.of(new HostPort("127.0.0.1", 0))).open());
+        for (long memberId = 1; memberId <= 3; memberId++) {
+            Path data = directory.resolve("member" + memberId);
+            hosts.add(RaftHost.builder(clusterId, memberId, data).listen(anyFreePort).open());
         }
         List<Member> members = hosts.stream()
                 .map(host -> new Member(host.memberId(), host.boundAddresses())).toList();
-        GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, members).build();
+        GroupConfig group = GroupConfig.builder(groupId, GroupStart.NEW, members).build();
         Counter third = new Counter();
         RaftNode<Long> first = hosts.get(0).start(group, new MemoryStateMachine<>(new Counter()));
         hosts.get(1).start(group, new MemoryStateMachine<>(new Counter()));

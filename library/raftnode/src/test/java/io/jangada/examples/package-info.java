@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The examples of README.md and docs/embedding.md, as tests. They use only the public API. */
+/** The examples of README.md and docs/library/embedding.md, as tests. They use only the public API. */
 @NullMarked
 package io.jangada.examples;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which addresses a host gives its network: docs/addresses.md. */
+/** Which addresses a host gives its network: docs/library/members.md. */
 class AddressesTest {
     private static final Member MOVED = Member.of(3, "moved:3");
     private static final Member MOVED_AGAIN = Member.of(3, "again:3");

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The packages that docs/java-api.md lists. */
+/** The packages that docs/reference/java-api.md lists. */
 final class ApiPage {
     private static final Pattern PACKAGE = Pattern.compile("`(io\\.jangada[a-z.]+)`");
 
@@ -23,7 +23,7 @@ final class ApiPage {
     }
 
     private static List<String> table(String heading) throws IOException {
-        return Files.readAllLines(Checkout.ROOT.resolve("docs/java-api.md")).stream()
+        return Files.readAllLines(Checkout.ROOT.resolve("docs/reference/java-api.md")).stream()
                 .dropWhile(line -> !line.equals("## " + heading)).skip(1)
                 .takeWhile(line -> !line.startsWith("## ")).filter(line -> line.startsWith("|"))
                 .flatMap(row -> PACKAGE.matcher(row).results()).map(found -> found.group(1))

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/java-api.md says of each package that programs can see whether it is API. */
+/** docs/reference/java-api.md says of each package that programs can see whether it is API. */
 class ApiPageTest {
     /** The packages of the programs, which are no libraries. */
     private static final Pattern PROGRAM = Pattern

@@ -94,7 +94,7 @@ class ArrowsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raftnode", "server"})
     void architecturePageListsEveryPackageOnce(String module) throws IOException {
-        assertThat(table(module)).as("the packages of %s in ARCHITECTURE.md", module)
+        assertThat(table(module)).as("the packages of %s in docs/reference/code.md", module)
                 .containsExactlyInAnyOrderElementsOf(
                         House.CLASSES.that(resideInAPackage("io.jangada." + module + ".*.."))
                                 .stream().map(JavaClass::getPackageName).distinct().toList());
@@ -109,7 +109,7 @@ class ArrowsTest {
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
                 .map(Dependency::getDescription))
-                .as("uses of a package that ARCHITECTURE.md lists further down").isEmpty();
+                .as("uses of a package that docs/reference/code.md lists further down").isEmpty();
     }
 
     /** The compiler copies constants, so only the sources show an import that is needed for nothing else. */
@@ -126,7 +126,8 @@ class ArrowsTest {
                 for (Path file : files) {
                     assertThat(IMPORT.matcher(Files.readString(file)).results()
                             .map(found -> found.group(1)).filter(below::contains))
-                            .as("imports of %s that ARCHITECTURE.md lists further down", file)
+                            .as("imports of %s that docs/reference/code.md lists further down",
+                                    file)
                             .isEmpty();
                 }
             }
@@ -154,7 +155,7 @@ class ArrowsTest {
 
     /** The full names of the packages in the table of {@code module}, from its top. */
     private static List<String> table(String module) throws IOException {
-        return Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")).stream()
+        return Files.readAllLines(ROOT.resolve("docs/reference/code.md")).stream()
                 .dropWhile(line -> !line.startsWith("| package of `" + module + "` |")).skip(2)
                 .takeWhile(line -> line.startsWith("|"))
                 .flatMap(line -> NAME.matcher(line.split("\\|", -1)[1]).results())

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each limit in docs/limits.md and verification/archtest/limits.md has tests, which exist. */
+/** Each limit in docs/reference/limits.md and verification/archtest/limits.md has tests, which exist. */
 class LimitsPageTest {
     private static final String HEAD = "| limit |";
     /** The number of parts of a row that has only a limit and its tests, after a split at the bars. */
@@ -31,7 +31,7 @@ class LimitsPageTest {
     void bothPagesHaveTheLimitsThatUsersMeet() throws IOException {
         assertThat(rows(Path.of("limits.md")).stream().filter(row -> row.length == SHORT_CELLS)
                 .map(row -> row[1]))
-                .containsExactlyElementsOf(rows(Path.of("../../docs/limits.md")).stream()
+                .containsExactlyElementsOf(rows(Path.of("../../docs/reference/limits.md")).stream()
                         .map(row -> row[1]).toList());
     }
 

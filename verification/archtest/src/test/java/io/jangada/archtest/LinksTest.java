@@ -4,6 +4,7 @@ package io.jangada.archtest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,17 +12,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every link from a page to a file or a heading of this project has an existing target. */
 class LinksTest {
+    private static final Path README = Checkout.ROOT.resolve("README.md");
+    private static final Pattern SOURCE = Pattern
+            .compile("[a-z-]+|.*\\.(java|js|bash|xml|yaml|tla|md)");
+    private static final Pattern NAMED = Pattern
+            .compile("(?<!\\w/)(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern LINK = Pattern
             .compile("\\]\\((?!https?://)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
 
     @Test
     void everyLinkLeadsToAFileOrHeading() throws IOException {
-        List<Path> pages = pages();
+        List<Path> pages = Checkout.pages();
         assertThat(pages).hasSizeGreaterThan(20);
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
@@ -34,13 +42,40 @@ class LinksTest {
         assertThat(broken).isEmpty();
     }
 
-    /** The pages at the root, in modules and examples, and below {@code docs}. */
-    private static List<Path> pages() throws IOException {
-        try (Stream<Path> near = Files.walk(Checkout.ROOT, 3);
-                Stream<Path> documents = Files.walk(Checkout.ROOT.resolve("docs"))) {
-            return Stream.concat(near, documents).map(Path::normalize)
-                    .filter(path -> path.toString().endsWith(".md")).distinct().sorted().toList();
+    /** That covers the paths that the program prints. */
+    @Test
+    void everyPageThatTheSourcesNameExists() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path file : Checkout.files(Checkout.ROOT)) {
+            if (SOURCE.matcher(String.valueOf(file.getFileName())).matches()) {
+                for (MatchResult named : NAMED
+                        .matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results()
+                        .toList()) {
+                    if (!leadsSomewhere(README, named)) {
+                        broken.add(file + ": " + named.group());
+                    }
+                }
+            }
         }
+        assertThat(broken).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"docs/operating.md, from-etcd-to-jangada-and-back",
+        "docs/operating.md, after-the-loss-of-a-majority",
+        "docs/troubleshooting.md, the-member-does-not-start"})
+    void thePlacesThatReleasesPrintStillExist(String page, String anchor) throws IOException {
+        assertThat(anchors(Checkout.ROOT.resolve(page))).contains(anchor);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "library", "reference", "internals", "adr"})
+    void theIndexOfAFolderListsEachOfItsPages(String folder) throws IOException {
+        Path index = Checkout.ROOT.resolve("docs").resolve(folder).resolve("README.md");
+        assertThat(Checkout.files(Checkout.ROOT.resolve("docs").resolve(folder)))
+                .filteredOn(page -> !page.equals(index))
+                .isSubsetOf(LINK.matcher(text(index)).results()
+                        .map(link -> index.resolveSibling(link.group(1))).toList());
     }
 
     private static boolean leadsSomewhere(Path page, MatchResult link) throws IOException {
@@ -62,6 +97,6 @@ class LinksTest {
 
     /** The page without its code blocks, whose lines may look like links and headings. */
     private static String text(Path page) throws IOException {
-        return Files.readString(page).replaceAll("(?ms)^```.*?^```$", "");
+        return Files.readString(page).replaceAll("(?ms)^ *```.*?^ *```$", "");
     }
 }

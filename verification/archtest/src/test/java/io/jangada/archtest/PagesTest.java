@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,13 +23,16 @@ class PagesTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
-        "docs/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
-        "docs/state-on-disk.md, etcd/server/src/test/java/io/jangada/examples/RocksCounter.java",
-        "docs/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
-        "docs/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
+        "docs/library/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/members.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/state-machine-faults.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/disasters.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/state-on-disk.md, etcd/server/src/test/java/io/jangada/examples/RocksCounter.java",
+        "docs/library/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
+        "docs/library/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
     void everyBlockOnThePageIsInTheTest(String page, String source) throws IOException {
-        List<String> program = trimmed(root().resolve(source));
-        List<List<String>> blocks = blocks(trimmed(root().resolve(page)));
+        List<String> program = trimmed(Checkout.ROOT.resolve(source));
+        List<List<String>> blocks = blocks(trimmed(Checkout.ROOT.resolve(page)));
         assertThat(blocks).as("blocks of Java in " + page).isNotEmpty();
         for (List<String> block : blocks) {
             assertThat(Collections.indexOfSubList(program, block))
@@ -39,16 +43,23 @@ class PagesTest {
 
     @Test
     void theExampleInTheReadmeIsShort() throws IOException {
-        assertThat(blocks(trimmed(root().resolve("README.md"))).stream().mapToInt(List::size)
+        assertThat(blocks(trimmed(Checkout.ROOT.resolve("README.md"))).stream().mapToInt(List::size)
                 .sum()).isLessThanOrEqualTo(README_LINES_MAX);
     }
 
-    private static Path root() {
-        Path directory = Path.of("").toAbsolutePath();
-        while (!Files.exists(directory.resolve("ARCHITECTURE.md"))) {
-            directory = Objects.requireNonNull(directory.getParent(), "the project's root");
+    @Test
+    void onlyTwoPagesNameEarlierReleases() throws IOException {
+        Pattern names = Pattern.compile(Checkout.releases().stream()
+                .map(release -> release.shortCommit() + "|(?<![\\d.])"
+                        + Pattern.quote(release.name()))
+                .collect(Collectors.joining("|")));
+        List<Path> naming = new ArrayList<>();
+        for (Path page : Checkout.pages()) {
+            if (names.matcher(Files.readString(page)).find()) {
+                naming.add(Checkout.ROOT.relativize(page));
+            }
         }
-        return directory;
+        assertThat(naming).containsExactly(Path.of("CHANGELOG.md"), Path.of("docs/upgrading.md"));
     }
 
     private static List<String> trimmed(Path file) throws IOException {

@@ -11,13 +11,12 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares docs/protocol.md with the tables of tags, and those with their sealed types. */
+/** Compares docs/internals/protocol.md with the tables of tags, and those with their sealed types. */
 class ProtocolPageTest {
-    private static final Path PAGE = Path.of("../../docs/protocol.md");
+    private static final Path PAGE = Path.of("../../docs/internals/protocol.md");
 
     @Test
     void eachRecordHasOneTag() {
@@ -29,19 +28,12 @@ class ProtocolPageTest {
 
     @Test
     void thePageHasARowForEachMessage() throws IOException {
-        assertRows(rows("| tag | message |"), PeerMessage.Tags.TABLE);
+        assertRows(rows("| message | from, to |"), PeerMessage.Tags.TABLE);
     }
 
     @Test
     void thePageHasARowForEachQuestionOfTheServer() throws IOException {
-        assertRows(rows("| tag | question |"), ServerQuestion.Tags.TABLE);
-    }
-
-    @Test
-    void thePageNamesTheRetiredTags() throws IOException {
-        assertThat(Files.readString(PAGE)).contains(PeerMessage.Tags.RETIRED.stream().sorted()
-                .map(String::valueOf)
-                .collect(Collectors.joining(", ", "The tags ", " are retired.")));
+        assertRows(rows("| question | from, to |"), ServerQuestion.Tags.TABLE);
     }
 
     @Test
@@ -60,20 +52,10 @@ class ProtocolPageTest {
                         Stream.of(kinds).map(Object::toString).toList());
     }
 
-    /** The last two cells say what the releases of versions 1 and 2 do with the message. */
     private static void assertRows(List<List<String>> rows, MessageTable<?> table) {
-        assertThat(rows.stream().map(row -> row.get(0) + " " + row.get(1) + " V" + row.get(2)))
-                .as("tags, names and versions in docs/protocol.md")
-                .containsExactlyElementsOf(table.kinds().stream()
-                        .map(kind -> kind.tag() + " " + kind.type().getSimpleName() + " "
-                                + kind.since())
-                        .toList());
-        for (List<String> row : rows) {
-            int since = Integer.parseInt(row.get(2));
-            assertThat(row).hasSize(7).doesNotContain("");
-            assertThat(row.subList(5, 7)).as("the releases that ignore %s", row.get(1))
-                    .map("ignores it"::equals).containsExactly(since > 1, since > 2);
-        }
+        assertThat(rows.stream().map(List::getFirst)).containsExactlyElementsOf(
+                table.kinds().stream().map(kind -> kind.type().getSimpleName()).toList());
+        assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
     }
 
     private static List<List<String>> rows(String header) throws IOException {

@@ -22,9 +22,7 @@ class ReleasedApiTest {
 
     /** The released commits, oldest first. */
     static List<String> releases() throws IOException {
-        return Files.readAllLines(Checkout.ROOT.resolve("config/releases.txt")).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> line.split(" ", 2)[0]).toList();
+        return Checkout.releases().stream().map(Checkout.Release::commit).toList();
     }
 
     static List<String> earlierReleases() throws IOException {

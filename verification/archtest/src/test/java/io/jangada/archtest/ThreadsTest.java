@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of threads in ARCHITECTURE.md: who makes them, and on which of them a call may block in the system. */
+/** The tables of threads in docs/reference/threads.md: who makes them, and on which of them a call may block in the system. */
 class ThreadsTest {
     private static final String[] OF_A_MEMBER = {"io.jangada.server..", "io.jangada.raftnode..",
         "io.jangada.network..", "io.jangada.mvcc..", "io.jangada.client.."};
@@ -123,8 +123,8 @@ class ThreadsTest {
 
     /** The classes in the second column of the rows that begin so. */
     private static Set<String> named(String... beginnings) throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("../../ARCHITECTURE.md"));
-        return lines.subList(lines.indexOf("## The threads"), lines.indexOf("## The laws")).stream()
+        List<String> lines = Files.readAllLines(Path.of("../../docs/reference/threads.md"));
+        return lines.stream()
                 .filter(line -> Arrays.stream(beginnings).anyMatch(line::startsWith))
                 .flatMap(line -> NAME.matcher(line.split("\\|", -1)[2]).results())
                 .map((MatchResult name) -> name.group(1))

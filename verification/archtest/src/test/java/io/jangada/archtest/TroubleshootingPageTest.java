@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/troubleshooting.md quotes messages as the program prints them. */
+/** docs/server/troubleshooting.md quotes messages as the program prints them. */
 class TroubleshootingPageTest {
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     /** Matches the places where a message continues with a value, or with the text of its cause. */
@@ -39,7 +39,8 @@ class TroubleshootingPageTest {
     private static List<String> messages() throws IOException {
         List<String> messages = new ArrayList<>();
         for (String row : NamedTests
-                .rows(Files.readAllLines(Checkout.ROOT.resolve("docs/troubleshooting.md")))) {
+                .rows(Files
+                        .readAllLines(Checkout.ROOT.resolve("docs/server/troubleshooting.md")))) {
             QUOTED.matcher(row.split("\\|", -1)[1]).results().map(found -> found.group(1))
                     .filter(message -> !OTHERS.contains(message)).forEach(messages::add);
         }

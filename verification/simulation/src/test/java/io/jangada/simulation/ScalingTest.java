@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the formulas of docs/scaling.md with 20 real hosts in virtual time, and prints both figures. */
+/** Compares the formulas of docs/internals/scaling.md with 20 real hosts in virtual time, and prints both figures. */
 @Tag("thorough")
 class ScalingTest {
     private static final int HOSTS = 20;

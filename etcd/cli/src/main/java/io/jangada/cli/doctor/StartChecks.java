@@ -109,7 +109,7 @@ public final class StartChecks {
 
     static Finding refusal(String check, StartException refused) {
         return Finding.problem(check, String.valueOf(refused.getMessage()),
-                "A start ends with this line. See docs/troubleshooting.md: \"The member does not"
+                "A start ends with this line. See docs/server/troubleshooting.md: \"The member does not"
                         + " start\".");
     }
 

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Tests that docs/api.md contains the current table of differences. If it does not, copy the table from this test's message. */
+/** Tests that docs/server/differences.md contains the current table of differences. If it does not, copy the table from this test's message. */
 class KnownDifferenceTest {
 
     @Test
     void documentContainsTheTable() throws Exception {
         Path module = Path.of(System.getProperty("basedir", "."));
-        String document = Files.readString(module.resolve("../../docs/api.md"));
+        String document = Files.readString(module.resolve("../../docs/server/differences.md"));
         String table = KnownDifference.TABLE + Arrays.stream(KnownDifference.values())
                 .map(KnownDifference::row).filter(row -> !row.isEmpty())
                 .collect(Collectors.joining("\n")) + "\n";

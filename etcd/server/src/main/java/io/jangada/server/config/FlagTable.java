@@ -146,7 +146,7 @@ public final class FlagTable {
             max-stream-resets | number | 0 | used | Calls that a client may cancel in 30 s before its connection is closed; 0 for no limit, as in etcd.
             rate-limit-per-user | number | 0 | used | Requests a second of each user; 0 for no limit.
             rate-limit-methods | string | | used | Requests a second for each method, as Range=1000,Put=500.
-            max-wal-bytes | number | 1073741824 | used | Size up to which the write-ahead log keeps entries for members that lag; beyond it, they get a snapshot. Up to three files of 64 MiB come on top, also with 0.
+            max-wal-bytes | number | 1073741824 | used | Size up to which the write-ahead log keeps entries for members that lag; beyond it, they get a snapshot. Further files come on top, also with 0: see docs/reference/limits.md#the-log-on-the-disk.
             corrupt-member-rebuild | bool | false | used | A member whose data differs from a majority's replaces its data by theirs, and keeps its own aside.
             # Of earlier versions of etcd
             initial-corrupt-check | bool | false | used | Compares the data with other members at the start; a member that differs does not start.

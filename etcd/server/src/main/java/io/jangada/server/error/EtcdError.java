@@ -161,7 +161,7 @@ public enum EtcdError {
 
     /**
      * Whether this error says that the request was not carried out, and never will be (law 11). Only then may a client repeat any write.
-     * After all other errors, the outcome is unknown. docs/api.md has the same list.
+     * After all other errors, the outcome is unknown. docs/reference/api.md has the same list.
      *
      * <p>Code that fails after a request has had an effect must not answer with a refusal: it uses {@link #TIMEOUT}.
      */

@@ -31,7 +31,8 @@ final class ApplyMetrics implements MachineTimes<ApplyResult> {
     ApplyMetrics(PrometheusRegistry registry, Counter slow) {
         this.slow = slow;
         times = DoublingHistogram.seconds(registry, "etcd_server_apply_duration_seconds",
-                "How long requests of the log took to be applied.", LEAST_NANOS, 20, "version",
+                "How long it took to apply a request; the requests of a batch share its time.",
+                LEAST_NANOS, 20, "version",
                 "op", "success");
         restoring = Gauge.builder()
                 .name(ExpositionText.registered("etcd_server_snapshot_apply_in_progress_total"))

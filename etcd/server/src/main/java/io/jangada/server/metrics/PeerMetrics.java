@@ -29,12 +29,13 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
     void register() {
         counter("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To",
                 peer -> peer.sent().bytes());
-        counter("etcd_network_peer_sent_failures_total", "Messages to a peer that were dropped.",
+        counter("etcd_network_peer_sent_failures_total",
+                "Messages that were dropped because the peer was away or slow.",
                 "To", peer -> peer.dropped().messages());
         counter("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From",
                 peer -> peer.received().bytes());
         counter("etcd_network_peer_received_failures_total",
-                "Messages from a peer that were not taken.", "From",
+                "Messages from a peer that were dropped because this member was busy.", "From",
                 peer -> peer.refused().messages());
         GaugeWithCallback.builder().name("etcd_network_active_peers")
                 .help("1 for each peer that is connected.").labelNames("Local", "Remote")
@@ -42,7 +43,8 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
                         peer -> gauge.call(peer.isConnected() ? 1 : 0, self, id(peer))))
                 .register(registry);
         GaugeWithCallback.builder().name("etcd_network_known_peers")
-                .help("1 for each member that this one knows.").labelNames("Local", "Remote")
+                .help("1 for each member that this one knows, itself included.")
+                .labelNames("Local", "Remote")
                 .callback(gauge -> {
                     gauge.call(1, self, self);
                     network.stats().forEach(peer -> gauge.call(1, self, id(peer)));

@@ -32,10 +32,10 @@ final class RequestTimes {
                 "How long ranges took.", MILLI_NANOS / 10, 20, "success");
         works = Map.of("Maintenance/Hash",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_duration_seconds",
-                        "How long it took to hash the state.", 10 * MILLI_NANOS, 15),
+                        "How long calls of Hash took.", 10 * MILLI_NANOS, 15),
                 "Maintenance/HashKV",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_rev_duration_seconds",
-                        "How long it took to hash the history.", 10 * MILLI_NANOS, 15),
+                        "How long calls of HashKV took.", 10 * MILLI_NANOS, 15),
                 "Maintenance/Defragment",
                 DoublingHistogram.seconds(registry, "etcd_disk_backend_defrag_duration_seconds",
                         "How long defragmentations took.", 100 * MILLI_NANOS, 13),

@@ -44,17 +44,17 @@ public final class ServerMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final GrpcMetrics grpc;
     private final Counter slowApplies = counter("etcd_server_slow_apply_total",
-            "Batches of entries that took longer to apply than expected.");
+            "Batches of entries that took longer to apply than --warning-apply-duration.");
     private final Counter leaderChanges = counter("etcd_server_leader_changes_seen_total",
             "Changes of leader that this member has seen.");
     private final Counter failedProposals = counter("etcd_server_proposals_failed_total",
-            "Proposals of this member that were refused, or whose outcome is unknown.");
+            "Proposals of this member that were refused, or whose outcome is unknown; each attempt counts.");
     private final Counter snapshotsInstalled = counter(
-            "jangada_server_snapshots_installed_total", "Snapshots taken from a leader.");
+            "jangada_server_snapshots_installed_total", "Snapshots installed from a leader.");
     /** Has etcd's buckets: they start at 1 ms and double. */
     private final Histogram walForces = Histogram.builder()
             .name("etcd_disk_wal_fsync_duration_seconds")
-            .help("How long the log took to be written and forced.").classicOnly()
+            .help("How long a write of the log took, with its fsync.").classicOnly()
             .classicExponentialUpperBounds(0.001, 2, 14).withoutExemplars().register(registry);
     private final StoreMetrics store = new StoreMetrics(registry);
     private final ApplyMetrics machine = new ApplyMetrics(registry, slowApplies);
@@ -66,7 +66,8 @@ public final class ServerMetrics {
             .help("1 if this check of /livez or /readyz passed the last time.")
             .labelNames("type", "name").withoutExemplars().register(registry);
     private final Counter checks = Counter.builder().name("etcd_server_healthchecks_total")
-            .help("Checks of /livez and /readyz, by result.").labelNames("type", "name", "status")
+            .help("Checks of /livez and /readyz, with the status success or error.")
+            .labelNames("type", "name", "status")
             .withoutExemplars().register(registry);
     /** Written by the log's loop. */
     private final LongAdder walBytes = new LongAdder();
@@ -82,11 +83,12 @@ public final class ServerMetrics {
      */
     public ServerMetrics(boolean areCallsTimed) {
         grpc = new GrpcMetrics(registry, areCallsTimed);
-        Gauge.builder().name("etcd_server_version").help("1 for the version that runs.")
+        Gauge.builder().name("etcd_server_version").help("1, with the version of etcd's API.")
                 .labelNames("server_version").withoutExemplars().register(registry)
                 .labelValues(Versions.ETCD).set(1);
         Gauge.builder().name("etcd_cluster_version")
-                .help("1 for the version that all members speak.").labelNames("cluster_version")
+                .help("1, with the version of etcd that the cluster follows.")
+                .labelNames("cluster_version")
                 .withoutExemplars().register(registry)
                 .labelValues(Versions.CLUSTER.substring(0, Versions.CLUSTER.lastIndexOf('.')))
                 .set(1);
@@ -174,7 +176,9 @@ public final class ServerMetrics {
                 .labelValues(Long.toHexString(member.memberId())).set(1);
         raft(member);
         store(member);
-        disk("jangada_disk_available_bytes", "Free space that this member may use.", member,
+        disk("jangada_disk_available_bytes",
+                "Free space that this member may use, on the file system of its data or its wal.",
+                member,
                 File::getUsableSpace);
         disk("jangada_disk_size_bytes", "The size of the file system.", member,
                 File::getTotalSpace);
@@ -183,7 +187,8 @@ public final class ServerMetrics {
 
     /** Adds the metrics of leases, users and the store's keys. Call it once. */
     public void attach(LocalMember member, LeaseKeeper leases, AuthStore auth) {
-        total("etcd_debugging_lease_renewed_total", "Leases that this member has renewed.",
+        total("etcd_debugging_lease_renewed_total",
+                "Leases that this member has renewed as the leader.",
                 leases::renewals);
         total("etcd_debugging_server_lease_expired_total",
                 "Expired leases that this member has revoked.", leases::expirations);
@@ -213,10 +218,12 @@ public final class ServerMetrics {
     public void attach(WatchHub hub, IntSupplier streams) {
         gauge("etcd_debugging_mvcc_watch_stream_total", "Streams of watchers that are open.",
                 streams::getAsInt);
-        gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", () -> hub.figures().watchers());
-        gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers that are behind.",
+        gauge("etcd_debugging_mvcc_watcher_total", "Watchers, with those of Lock and Election.",
+                () -> hub.figures().watchers());
+        gauge("etcd_debugging_mvcc_slow_watcher_total",
+                "Watchers that lag: they read history, or their client does not read.",
                 () -> hub.figures().slow());
-        total("etcd_debugging_mvcc_events_total", "Events sent to watchers.",
+        total("etcd_debugging_mvcc_events_total", "Events sent to watchers, once for each watcher.",
                 () -> hub.figures().eventsTold());
         gauge("etcd_debugging_mvcc_pending_events_total",
                 "Events that wait to be sent to watchers.", () -> hub.figures().eventsPending());
@@ -236,18 +243,18 @@ public final class ServerMetrics {
                 () -> member.status().leader() == 0 ? 0 : 1);
         gauge("etcd_server_is_leader", "1 while this member leads.",
                 () -> member.status().isLeader() ? 1 : 0);
-        gauge("etcd_server_is_learner", "1 while this member does not vote.", () -> member
+        gauge("etcd_server_is_learner", "1 while this member is a learner.", () -> member
                 .status().confState().learners().contains(member.memberId()) ? 1 : 0);
-        gauge("etcd_server_proposals_committed_total", "Entries that are committed.",
+        gauge("etcd_server_proposals_committed_total", "The index of the last committed entry.",
                 () -> member.status().commit());
-        gauge("etcd_server_proposals_applied_total", "Entries that are applied.",
+        gauge("etcd_server_proposals_applied_total", "The index of the last applied entry.",
                 () -> member.status().applied());
         gauge("etcd_server_proposals_pending", "Proposals of this member that wait.",
                 () -> member.status().pendingProposals());
         gauge("jangada_server_reads_pending", "Linearizable reads of this member that wait.",
                 () -> member.status().pendingReads());
         total("etcd_server_read_indexes_failed_total",
-                "Linearizable reads of this member that were refused.",
+                "Linearizable reads of this member that were refused; each attempt counts.",
                 member::readIndexFailures);
         total("etcd_server_slow_read_indexes_total",
                 "Linearizable reads of this member that took longer than 500 ms.",
@@ -259,7 +266,7 @@ public final class ServerMetrics {
         gauge("etcd_server_quota_backend_bytes", "The quota of the database.",
                 () -> member.config().quotaBackendBytes());
         gauge("etcd_mvcc_db_total_size_in_bytes",
-                "The greatest size in use since the start or the last defragmentation.",
+                "The greatest size in use since the start, the last snapshot from the leader, or the last defragmentation.",
                 () -> member.store().dbSizeBytes());
         gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
                 "The uncompressed size of history and leases, which the quota limits.",

@@ -44,7 +44,7 @@ public final class StoreMetrics {
         leasesGranted = counter(registry, "etcd_debugging_lease_granted_total",
                 "Leases that were granted.");
         leasesRevoked = counter(registry, "etcd_debugging_lease_revoked_total",
-                "Leases that were revoked.");
+                "Leases that were revoked or have expired.");
         commits = histogram(registry, "etcd_disk_backend_commit_duration_seconds",
                 "How long batches took to be written to the database.", 0.001, 14);
         compactionSteps = histogram(registry,
@@ -52,9 +52,9 @@ public final class StoreMetrics {
                 "How long the steps of compactions held up applying.", 1, 12);
         compactions = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                "How long compactions took.", 100, 14);
+                "How long compactions took, with their pauses.", 100, 14);
         lastCompaction = Gauge.builder().name("etcd_debugging_mvcc_db_compaction_last")
-                .help("When the last compaction ended, in seconds since 1970.")
+                .help("When the last compaction ended, in seconds since 1970; 0 for none since the start.")
                 .withoutExemplars().register(registry);
         leaseTimes = DoublingHistogram.numbers(registry, "etcd_debugging_lease_ttl_total",
                 "The times to live of leases, in seconds.", 24);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the list of errors after which a client may repeat a write. */
 class EtcdErrorTest {
-    private static final Path PAGE = Path.of("../../docs/api.md");
+    private static final Path PAGE = Path.of("../../docs/reference/api.md");
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     private static final Pattern OWN_PREFIX = Pattern.compile("(auth|bcrypt): .*");
 

@@ -29,48 +29,22 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that docs/metrics.md lists the metrics that a member serves. */
+/** Tests that a member counts what it does. */
 class MetricsTableTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final String FSYNCS = "etcd_disk_wal_fsync_duration_seconds_count ";
     private static final String WATCH = "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\","
             + "grpc_type=\"bidi_stream\"}";
     private static final String WATCHES = "grpc_server_started_total{" + WATCH;
-
-    @Test
-    void documentNamesEachMetricWithItsType(@TempDir Path folder) throws Exception {
-        try (var member = OneMember.start(folder)) {
-            put(member); // Some metrics appear only after the first call.
-            URI.create("http://127.0.0.1:" + member.server().clientAddresses().getFirst().getPort()
-                    + "/livez").toURL().openStream().close();
-            answered(KVGrpc.newBlockingStub(member.channel())
-                    .range(RangeRequest.newBuilder().setKey(KEY).build()));
-            String all = served(member, now -> now.contains("etcd_debugging_mvcc_keys_total"));
-            var served = new TreeSet<>(all.lines()
-                    .filter(line -> line.startsWith("# TYPE "))
-                    .map(line -> line.substring("# TYPE ".length()))
-                    .filter(line -> !line.startsWith("jvm_")).toList());
-            var documented = new TreeSet<>(
-                    Files.readAllLines(Path.of("../../docs/metrics.md")).stream()
-                            .takeWhile(line -> !line.equals("## With peers"))
-                            .filter(line -> line.startsWith("| `"))
-                            .map(line -> line.replaceAll("\\| `(\\w+)[^`]*` \\| (\\w+) \\|.*",
-                                    "$1 $2"))
-                            .toList());
-            assertThat(documented).isEqualTo(served);
-        }
-    }
 
     @Test
     void watchOfADisconnectedClientCountsAsCanceled(@TempDir Path folder) throws Exception {

@@ -5,7 +5,7 @@ package io.jangada.network.tcp;
  * The kind of a frame. Frames open and watch a TCP connection, and carry the bytes of the layers above.
  *
  * <p>A new message between members does not belong here. An older member closes the connection at a kind that it does not know, and other
- * networks have no frames. Add the message to raftnode's {@code PeerMessage}, which travels in a {@link #NOTE}: docs/protocol.md.
+ * networks have no frames. Add the message to raftnode's {@code PeerMessage}, which travels in a {@link #NOTE}: docs/internals/protocol.md.
  */
 enum FrameKind {
     /** The first frame of a connection. Body: {@link Hello}. */

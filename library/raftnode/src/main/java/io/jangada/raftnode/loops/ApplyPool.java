@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The threads that call the state machines of a host (docs/apply-threads.md). Each group has an {@link ApplyLoop}, which takes any free
+ * The threads that call the state machines of a host (docs/library/many-groups.md). Each group has an {@link ApplyLoop}, which takes any free
  * thread when it has tasks. Thread-safe.
  */
 public final class ApplyPool {

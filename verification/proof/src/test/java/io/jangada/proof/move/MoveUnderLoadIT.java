@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An etcd cluster with users, TLS and 1,000 leases moves to Jangada and back, under load. Each lease holds a lock. The test prints rates
- * and pauses; docs/moving.md has them for {@code -Djangada.scale=full}, where each cluster has three members. Otherwise each has one, and
+ * and pauses; docs/server/moving.md has them for {@code -Djangada.scale=full}, where each cluster has three members. Otherwise each has one, and
  * {@code MoveKillsIT} moves three.
  */
 @Tag("thorough")

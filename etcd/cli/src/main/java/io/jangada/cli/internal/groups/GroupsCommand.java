@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands for an {@link AdminClient}: docs/administration.md. */
+/** The commands for an {@link AdminClient}: docs/library/administration.md. */
 @Command(name = "groups", description = "Administer the groups of a program that embeds Jangada's library.", mixinStandardHelpOptions = true)
 public final class GroupsCommand {
     private static final String GROUP = "The number of the group.";

@@ -25,7 +25,7 @@ class StateTest {
                         state.advice + " |"))
                 .collect(Collectors.joining("\n"));
 
-        assertThat(Files.readString(Path.of("../../docs/moving.md"))).contains(rows);
+        assertThat(Files.readString(Path.of("../../docs/server/moving.md"))).contains(rows);
     }
 
     @Test

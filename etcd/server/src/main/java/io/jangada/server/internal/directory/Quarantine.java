@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Sets data aside that this member cannot go on with. The member then recovers like any other that lost data (docs/recovery.md). The file
+ * Sets data aside that this member cannot go on with. The member then recovers like any other that lost data (docs/internals/recovery.md). The file
  * {@code member/rebuild} records the step: after a crash at any point, the next start repeats it. Thread-safe: one lock for writes.
  *
  * <pre>

@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The event loops and the readers of one member. ARCHITECTURE.md says what each may wait for. Thread-safe. */
+/** The event loops and the readers of one member. docs/reference/threads.md says what each may wait for. Thread-safe. */
 final class ServerThreads implements AutoCloseable {
     private final ServerLoops loops = new ServerLoops();
     private final EventLoopGroup clientLoops;

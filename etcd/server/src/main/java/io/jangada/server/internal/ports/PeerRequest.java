@@ -111,7 +111,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         String from = request.headers().get("X-Server-From", "");
         String reason = (MEMBER_ID.matcher(from).matches() ? "member " + from : "the other end")
                 + " runs etcd, which cannot be in one cluster with Jangada:"
-                + " see docs/operating.md#from-etcd-to-jangada-and-back";
+                + " see docs/server/moving.md#importing-the-data-directories";
         if (WITH_SENDER.matcher(path).matches()) {
             refused.accept(reason);
         }

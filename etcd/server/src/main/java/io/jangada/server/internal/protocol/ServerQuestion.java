@@ -20,7 +20,7 @@ import java.util.Set;
  * The body of a question that one server asks another with {@code RaftHost.ask}. The server is an application of the library, which knows
  * nothing of leases or the console. So these bodies are no kinds of the library's {@code PeerMessage}, but they follow its rules. Immutable.
  *
- * <p>To add a question, add a record and its row in {@link Tags}, a case in {@link ServerQuestionHandler}, and a row in docs/protocol.md.
+ * <p>To add a question, add a record and its row in {@link Tags}, a case in {@link ServerQuestionHandler}, and a row in docs/internals/protocol.md.
  * An older server does not answer it.
  */
 public sealed interface ServerQuestion {

@@ -101,7 +101,7 @@ class FactsTest {
     /* Another test finds the words of that page in the code that logs them. */
     @Test
     void reasonsWithAdviceAreThoseOfTheTroubleshootingPage() throws IOException {
-        String page = Files.readString(Path.of("../../docs/troubleshooting.md"));
+        String page = Files.readString(Path.of("../../docs/server/troubleshooting.md"));
         assertThat(PeerFacts.ADVICE).allMatch(row -> page.contains(row.getKey()));
     }
 

@@ -89,7 +89,7 @@ class PeerPortTest {
 
             assertThat(warnings.lines()).satisfiesExactly(
                     line -> assertThat(line).contains("member abc0 runs etcd",
-                            "docs/operating.md#from-etcd-to-jangada-and-back"),
+                            "docs/server/moving.md#importing-the-data-directories"),
                     line -> assertThat(line).contains("member abc1 runs etcd"));
         }
     }

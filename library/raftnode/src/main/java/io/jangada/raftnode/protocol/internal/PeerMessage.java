@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A message from one member to another, beside Raft's own. docs/protocol.md says who sends each kind, and when. Any message may be lost.
+ * A message from one member to another, beside Raft's own. docs/internals/protocol.md says who sends each kind, and when. Any message may be lost.
  * Immutable.
  *
  * <p><b>A new kind of message goes here:</b> add a record and its row in {@link Tags}. The compiler then asks for its case in

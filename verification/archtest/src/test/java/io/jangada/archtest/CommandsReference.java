@@ -1,0 +1,95 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import io.jangada.cli.Main;
+import io.jangada.cli.client.ClientOptions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The commands of the program, from their help texts. */
+final class CommandsReference {
+    private CommandsReference() {}
+
+    static String text() {
+        CommandLine program = Main.commandLine().setDefaultValueProvider(ignored -> null); // The page must not show this machine's variables.
+        return Markdown.section("Flags of all client commands",
+                table(CommandSpec.forAnnotatedObject(new ClientOptions()).args()))
+                + below(program.getCommandSpec());
+    }
+
+    /* The flags that all commands of a group share stand once, at the group. */
+    private static String below(CommandSpec parent) {
+        List<CommandSpec> commands = subcommands(parent);
+        List<ArgSpec> shared = commands
+                .size() < 3
+                        ? List.of()
+                        : arguments(commands.getFirst()).stream()
+                                .filter(flag -> flag.isOption() && commands.stream()
+                                        .allMatch(command -> has(arguments(command), flag)))
+                                .toList();
+        return (shared.isEmpty()
+                ? ""
+                : "Each of its commands takes these flags:\n\n" + table(shared))
+                + commands.stream().map(command -> describe(command, shared) + below(command))
+                        .collect(Collectors.joining());
+    }
+
+    private static List<CommandSpec> subcommands(CommandSpec parent) {
+        return parent.subcommands().values().stream().distinct().map(CommandLine::getCommandSpec)
+                .filter(command -> !command.usageMessage().hidden()
+                        && !command.name().equals("server"))
+                .sorted(Comparator.comparing(CommandSpec::name)).toList();
+    }
+
+    private static String describe(CommandSpec command, List<ArgSpec> shared) {
+        String name = command.qualifiedName().replaceFirst("\\S+ ", "");
+        String aliases = Stream.of(command.aliases()).map(alias -> " Also: `" + alias + "`.")
+                .collect(Collectors.joining());
+        return (name.contains(" ") ? "### " : "## ") + name + "\n\n"
+                + description(command) + aliases
+                + "\n\n"
+                + table(arguments(command).stream().filter(one -> !has(shared, one)).toList());
+    }
+
+    /* A description with indented lines is laid out for a terminal. */
+    private static String description(CommandSpec command) {
+        String text = String.join("\n", command.usageMessage().description());
+        return text.contains("\n ") ? "```\n" + text + "\n```" : Markdown.plain(text);
+    }
+
+    private static List<ArgSpec> arguments(CommandSpec command) {
+        return Stream
+                .<ArgSpec>concat(command.positionalParameters().stream(),
+                        command.options().stream()
+                                .filter(flag -> !flag.usageHelp() && !flag.versionHelp()))
+                .filter(one -> !one.hidden()).toList();
+    }
+
+    private static boolean has(List<ArgSpec> arguments, ArgSpec wanted) {
+        return arguments.stream().map(CommandsReference::row).anyMatch(row(wanted)::equals);
+    }
+
+    private static String table(List<ArgSpec> arguments) {
+        return arguments.isEmpty()
+                ? ""
+                : Markdown.table(List.of("argument", "meaning"),
+                        arguments.stream().map(CommandsReference::row));
+    }
+
+    private static List<String> row(ArgSpec argument) {
+        String usage = argument instanceof OptionSpec flag
+                ? String.join(", ", flag.names())
+                        + (flag.arity().max() == 0 ? "" : "=" + flag.paramLabel())
+                : argument.paramLabel();
+        String meaning = String.join(" ", argument.description()).replace(
+                "default: " + System.getProperty("java.io.tmpdir"),
+                "default: the folder for temporary files");
+        return List.of(Markdown.code(usage), Markdown.plain(meaning));
+    }
+}

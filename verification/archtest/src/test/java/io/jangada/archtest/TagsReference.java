@@ -1,0 +1,55 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.archtest;
+
+import io.jangada.client.internal.Frames;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.wire.internal.MessageTable;
+import io.jangada.server.internal.protocol.ServerQuestion;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The tags of all messages and frames, from the tables that decode them. */
+final class TagsReference {
+    private TagsReference() {}
+
+    static String text() throws ReflectiveOperationException {
+        String retired = PeerMessage.Tags.RETIRED.stream().sorted().map(String::valueOf)
+                .collect(Collectors.joining(", ", "The tags ", " are retired.\n\n"));
+        return Markdown.section("Messages between members", table(PeerMessage.Tags.TABLE) + retired)
+                + Markdown.section("The server's questions", table(ServerQuestion.Tags.TABLE))
+                + Markdown.section("Frames between members", frames())
+                + Markdown.section("Messages of the library's client",
+                        table((MessageTable<?>) field(Frames.class, "TABLE").get(null)));
+    }
+
+    private static String table(MessageTable<?> table) {
+        return Markdown.table(List.of("tag", "message", "since", "fields"), table.kinds().stream()
+                .map(kind -> List.of(String.valueOf(kind.tag()),
+                        Markdown.code(kind.type().getSimpleName()),
+                        kind.since().name().substring(1), fields(kind.type()))));
+    }
+
+    private static String fields(Class<?> message) {
+        return Stream.of(message.getRecordComponents()).map(field -> Markdown.code(field.getName()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String frames() throws ReflectiveOperationException {
+        Class<?> kinds = Class.forName("io.jangada.network.tcp.FrameKind");
+        List<List<String>> rows = new ArrayList<>();
+        for (Object kind : kinds.getEnumConstants()) {
+            rows.add(List.of(String.valueOf(field(kinds, "code").get(kind)),
+                    Markdown.code(kind.toString())));
+        }
+        return Markdown.table(List.of("tag", "frame"), rows.stream());
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}
