@@ -121,7 +121,7 @@ function ofRead(ignored, {done, heard}) {
  */
 function ofElection(story, state) {
   const {term} = story, {done, role, vote, heard} = state;
-  const hasNewTerm = vote !== "" || done.has("follows") || done.has("vote refused");
+  const hasNewTerm = vote !== "" || ["follows", "vote refused", "appended"].some(name => done.has(name));
   return {
     ...ofEntry(story, state),
     Step: lines(figure(role), done.size > 0 && (hasNewTerm ? ["term ", figure(number(term))] : `not yet in term ${number(term)}`),
