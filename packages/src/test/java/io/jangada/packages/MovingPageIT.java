@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs each block with a language in docs/server/moving.md and disasters.md. The scripts in {@code src/test/resources/moving} supply the clusters. */
+/**
+ * Runs each block with a language in docs/server/moving.md and disasters.md. The scripts in {@code src/test/resources/moving} supply the
+ * clusters.
+ */
 @Tag("thorough")
 @Tag("packages")
 class MovingPageIT {

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 
-/** The rows of docs/server/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT} and {@link RowsOfDamageIT}. */
+/**
+ * The rows of docs/server/troubleshooting.md in which a member does not start, except for those of {@link RowsOfImportsIT} and {@link
+ * RowsOfDamageIT}.
+ */
 @Tag("program")
 class RowsOfStartsIT {
     private static final String EXISTING = "--initial-cluster-state=existing";

@@ -136,8 +136,10 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * The size of the log's closed segments up to which the groups keep entries for members that lag, and for their own state machines. Above it, the members that lag most get a snapshot, and a member whose own state
-     * machine lags counts as one with a full disk. All files of the log may exceed this size by seven segments, and by four times the entries that no snapshot frees: those of a group that is stopped, lacks a majority, or lags. Default: 1 GiB.
+     * The size of the log's closed segments up to which the groups keep entries for members that lag, and for their own state machines.
+     * Above it, the members that lag most get a snapshot, and a member whose own state machine lags counts as one with a full disk. All
+     * files of the log may exceed this size by seven segments, and by four times the entries that no snapshot frees: those of a group that
+     * is stopped, lacks a majority, or lags. Default: 1 GiB.
      *
      * @throws IllegalArgumentException if it is negative
      */

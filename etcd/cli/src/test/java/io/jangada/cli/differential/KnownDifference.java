@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * The cases in which etcd 3.4 and Jangada answer differently. docs/server/differences.md contains the same table. Constants without texts also differ from
- * etcd 3.7; the documentation lists them with their reasons. Some differences would leave the servers in different states, so the test
- * avoids those requests if its etcd has the difference. Immutable.
+ * The cases in which etcd 3.4 and Jangada answer differently. docs/server/differences.md contains the same table. Constants without texts
+ * also differ from etcd 3.7; the documentation lists them with their reasons. Some differences would leave the servers in different states,
+ * so the test avoids those requests if its etcd has the difference. Immutable.
  */
 enum KnownDifference {
     /** A range with {@code keys_only}. */
