@@ -23,21 +23,25 @@ final class CommandsReference {
                 + below(program.getCommandSpec());
     }
 
-    /* The flags that all commands of a group share stand once, at the group. */
     private static String below(CommandSpec parent) {
         List<CommandSpec> commands = subcommands(parent);
-        List<ArgSpec> shared = commands
-                .size() < 3
-                        ? List.of()
-                        : arguments(commands.getFirst()).stream()
-                                .filter(flag -> flag.isOption() && commands.stream()
-                                        .allMatch(command -> has(arguments(command), flag)))
-                                .toList();
-        return (shared.isEmpty()
-                ? ""
-                : "Each of its commands takes these flags:\n\n" + table(shared))
-                + commands.stream().map(command -> describe(command, shared) + below(command))
-                        .collect(Collectors.joining());
+        List<ArgSpec> shared = sharedFlags(commands);
+        StringBuilder text = new StringBuilder();
+        if (!shared.isEmpty()) {
+            text.append("Each of its commands takes these flags:\n\n").append(table(shared));
+        }
+        commands.forEach(command -> text.append(describe(command, shared)).append(below(command)));
+        return text.toString();
+    }
+
+    /* The page lists these once for the whole group. With only two commands, repeating them reads better. */
+    private static List<ArgSpec> sharedFlags(List<CommandSpec> commands) {
+        if (commands.size() <= 2) {
+            return List.of();
+        }
+        return arguments(commands.getFirst()).stream().filter(ArgSpec::isOption)
+                .filter(flag -> commands.stream().allMatch(one -> has(arguments(one), flag)))
+                .toList();
     }
 
     private static List<CommandSpec> subcommands(CommandSpec parent) {

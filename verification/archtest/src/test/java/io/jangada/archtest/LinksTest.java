@@ -42,7 +42,7 @@ class LinksTest {
         assertThat(broken).isEmpty();
     }
 
-    /** That covers the paths that the program prints. */
+    /** Messages of the program name pages too, so this also checks the paths that users see. */
     @Test
     void everyPageThatTheSourcesNameExists() throws IOException {
         List<String> broken = new ArrayList<>();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member counts what it does. */
-class MetricsTableTest {
+class ServedMetricsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final String FSYNCS = "etcd_disk_wal_fsync_duration_seconds_count ";
     private static final String WATCH = "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\","
