@@ -24,7 +24,7 @@ What the model leaves out:
     not happen. Votes and acknowledgements still count after their sender has lost its disk.
   - All running peers answer a member that asks. The program waits only a moment for those beyond a majority.
   - An older copy is from an earlier run. The program also finds most copies from the same run, by the promises that peers remember.
-  - There is one group. Groups share only the runs of their hosts, and each asks for itself.
+  - There is one group. Groups share only the runs of their hosts, and each asks for itself. LossScope.tla has groups that move and split.
   - A change adds or takes one voter. There are no joint configurations and no snapshots, and no member begins a group alone.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
@@ -125,12 +125,14 @@ Propose(l, voters, token) ==
     /\ Len(disk[l].log) < LogMax
     /\ disk' = [disk EXCEPT ![l] = Write(l, Append(@.log, Entry(@.term, voters, token)), Commit(l))]
 
+\* Class: Election
 Campaign(m) ==
     /\ MayCampaign(m) /\ disk[m].term < TermMax
     /\ disk' = [disk EXCEPT ![m].term = @ + 1, ![m].vote = m]
     /\ votes' = [votes EXCEPT ![m] = {m}]
     /\ UNCHANGED <<state, applied, leads, acked, world, changes, committed>>
 
+\* Class: Election
 Vote(m, c) ==
     /\ MayVote(m) /\ votes[c] # {} /\ m \in Voters(c) \ votes[c]
     /\ \/ disk[m].term < disk[c].term
@@ -142,6 +144,7 @@ Vote(m, c) ==
     /\ acked' = [acked EXCEPT ![m] = NoAcks]
     /\ UNCHANGED <<state, applied, world, changes, committed>>
 
+\* Class: Election
 Win(m) ==
     /\ IsMajority(votes[m], Voters(m))
     /\ Propose(m, Last(disk[m].log).voters, 0)
@@ -150,6 +153,7 @@ Win(m) ==
     /\ UNCHANGED <<state, applied, acked, world, changes, committed>>
 
 (* The follower takes the leader's log and commit index, and answers. It applies the entries later. *)
+\* Class: Acknowledgements
 Replicate(l, m) ==
     LET term == disk[l].term
         log == disk[l].log
@@ -162,6 +166,7 @@ Replicate(l, m) ==
     /\ UNCHANGED <<state, applied, world, changes, committed>>
 
 (* The leader commits by the voters that it has applied, and applies at once. Its disk has the commit index only with its next entry. *)
+\* Class: Raft
 Advance(l) == \E i \in (applied[l] + 1)..Len(disk[l].log) :
     LET log == disk[l].log
         stays == l \in log[i].voters IN
@@ -173,6 +178,7 @@ Advance(l) == \E i \in (applied[l] + 1)..Len(disk[l].log) :
     /\ acked' = [acked EXCEPT ![l] = IF stays THEN @ ELSE NoAcks]
     /\ UNCHANGED <<disk, state, votes, world, changes>>
 
+\* Class: VotingRight
 Apply(m) ==
     LET recovers == state[m] = "LOST_DATA" /\ Promotes(disk[m].log, disk[m].commit, m) IN
     /\ applied[m] < disk[m].commit
@@ -182,6 +188,7 @@ Apply(m) ==
     /\ UNCHANGED <<votes, leads, acked, world, changes, committed>>
 
 (* In a vote or a pre-vote, granted or not, m hears from p what is committed. A candidate that learns something begins anew. *)
+\* Class: Election
 Tell(p, m) ==
     LET i == Min(Commit(p), Len(disk[m].log)) IN
     /\ "tell" \in Guards /\ ~leads[m]
@@ -195,6 +202,7 @@ Tell(p, m) ==
 (* One change at a time, and none before the leader has committed in its term (Raft thesis 4.1). *)
 MayChange(l) == leads[l] /\ applied[l] = Len(disk[l].log)
 
+\* Class: MembershipCalls
 Change(l, m) ==
     /\ MayChange(l) /\ changes < ChangesMax /\ Voters(l) # {m}
     /\ Propose(l, IF m \in Voters(l) THEN Voters(l) \ {m} ELSE Voters(l) \cup {m}, 0)
@@ -202,6 +210,7 @@ Change(l, m) ==
     /\ UNCHANGED <<volatile, world, committed>>
 
 (* A leader that gives up its vote may then have the longest log, and refuse the only candidate. *)
+\* Class: Proposer
 Command(l) ==
     /\ Commands /\ leads[l] /\ ~MayChange(l)
     /\ Propose(l, Last(disk[l].log).voters, 0)
@@ -211,6 +220,7 @@ Command(l) ==
 (* Recovery *)
 
 (* The peers say which run of m they know, and who votes: that may have changed while m was down. *)
+\* Class: LossCheck
 Ask(m) ==
     LET peers == Running \ {m}
         isLost == \E p \in peers : Doubts(p, m)
@@ -226,12 +236,14 @@ Ask(m) ==
     /\ UNCHANGED <<applied, votes, leads, acked, world, changes, committed>>
 
 (* A page of m reaches p, and p confirms it. *)
+\* Class: PageSender
 Confirm(p, m) ==
     /\ p \in unaware[m]
     /\ unaware' = [unaware EXCEPT ![m] = @ \ {p}]
     /\ UNCHANGED <<disk, volatile, copy, calm, faults, lostIn, drawn, changes, committed>>
 
 (* The leader makes a member that has lost data a learner, and a voter again once it has caught up. *)
+\* Class: Rejoin
 Rejoin(l, m) ==
     /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l \notin unaware[m] \cup {m} /\ ~Promotes(disk[l].log, applied[l], m)
     /\ IF m \in Voters(l)
@@ -261,23 +273,29 @@ StartGroup(m, d, loses, isNewRun) ==
 Start(m, d, loses) == StartGroup(m, d, loses, TRUE)
 
 (* The program stops the group and starts it again, while the host runs on. *)
+\* Class: LifeCycle
 Restart(m) == "restart" \in Faults /\ StartGroup(m, disk[m], FALSE, FALSE) /\ UNCHANGED copy
 
 (* The same, but the program discards the group's data in between. The host records that as a loss. *)
+\* Class: LifeCycle
 Discard(m) ==
     /\ "discard" \in Faults /\ copy' = NoCopy
     /\ StartGroup(m, [Blank EXCEPT !.runs = disk[m].runs, !.known = disk[m].known, !.hasLoss = TRUE], TRUE, FALSE)
 
+\* Class: none
 Crash(m) ==
     /\ "crash" \in Faults /\ Start(m, disk[m], FALSE)
     /\ copy' = IF "copy" \in Faults /\ faults + 1 < FaultsMax THEN [of |-> m, disk |-> disk[m]] ELSE NoCopy
 
+\* Class: none
 Wipe(m) == "wipe" \in Faults /\ Start(m, Blank, TRUE) /\ copy' = NoCopy
 
 (* A run that is still ASKING has promised nothing. *)
+\* Class: none
 RollBack(m) == copy.of = m /\ Start(m, copy.disk, state[m] # "ASKING") /\ copy' = NoCopy
 
 (* The log is gone, with the term and the vote. The record of the runs is intact, so no peer doubts this member. *)
+\* Class: WalOpener
 Damage(m) ==
     /\ "damage" \in Faults /\ copy' = NoCopy
     /\ Start(m, [Blank EXCEPT !.runs = disk[m].runs, !.known = disk[m].known,
@@ -290,6 +308,7 @@ Damage(m) ==
 Some members run and are connected from now on, and nobody leads. Those of them that have lost nothing are a majority of the newest voters
 that any of them knows. A learner is not asked in an election, so its knowledge counts only if it was a voter before that change.
 *)
+\* Class: none
 Calm == \E S \in SUBSET Members :
     LET intact == {m \in S : state[m] # "LOST_DATA" /\ \A p \in S : ~Doubts(p, m)}
         heard == {m \in S : \E i \in {Commit(m), Max({1, Commit(m) - 1})} : m \in committed[i].voters} IN
@@ -301,6 +320,7 @@ Calm == \E S \in SUBSET Members :
     /\ UNCHANGED <<state, applied, copy, faults, lostIn, drawn, unaware, changes, committed>>
 
 (* With pre-votes and random timeouts, a member that a majority would vote for is elected in the end. *)
+\* Class: Election
 Elect(m) ==
     /\ MayCampaign(m)
     /\ IsMajority({p \in calm : MayVote(p) /\ IsUpToDate(disk[m].log, disk[p].log)}, Voters(m))

@@ -26,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tlc")
 class RecoverySpecTest {
     private static final String HOLDS = "No error has been found";
+    /* Constants for LossScope.tla. */
+    private static final String MOVES = "Successors = {a,d,e}";
+    private static final String SPLITS = "Successors = {a,b,c}, Splits = TRUE, Copies = TRUE, LogMax = 1, LossesMax = 2";
+    private static final String GROWS = "Founders = {a}, Successors = {a,b,c}, Copies = TRUE";
 
     @TempDir
     private Path work;
@@ -84,6 +88,33 @@ class RecoverySpecTest {
         assertThat(check(model)).contains(HOLDS);
         assertThat(check(without(model, "tell")))
                 .contains("Temporal properties were violated");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MOVES, SPLITS, GROWS})
+    void groupsThatMoveSplitOrGrowLoseNothing(String constants) throws Exception {
+        assertThat(check("LossScope", with(model("LossScope.cfg"), constants))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', value = {"keep; OneLossIsHarmless;" + MOVES,
+        "remember; NothingCommittedIsLost;" + GROWS, "stored; NothingCommittedIsLost;" + GROWS,
+        "parent; NothingCommittedIsLost;" + SPLITS, "once; NothingCommittedIsLost;" + GROWS,
+        "witness; NothingCommittedIsLost;" + MOVES})
+    void theScopeOfALossNeedsEachGuard(String guard, String broken, String constants)
+            throws Exception {
+        assertLossScopeRefutes(broken, without(with(model("LossScope.cfg"), constants), guard));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NoGroupBeginsAfterLosses", "NoChildBeginsAfterLosses"})
+    void groupsBeginAfterEveryFounderHasLostData(String claim) throws Exception {
+        assertLossScopeRefutes(claim, with(model("LossScope.cfg"), GROWS + ", Splits = TRUE"));
+    }
+
+    private void assertLossScopeRefutes(String claim, String model) throws Exception {
+        assertThat(check("LossScope", model.replace("NothingCommittedIsLost", claim)))
+                .contains("Invariant " + claim + " is violated");
     }
 
     @Test
