@@ -146,6 +146,27 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
+     * Tells this host that {@code group} has never run. Call it on each founder when you decide to create the group, before
+     * {@link #create(GroupConfig, int) create} or {@link #start}. <b>Never call it as a part of each start of the program:</b> after the
+     * loss of a disk, the member could then vote with an empty log, and the group could lose acknowledged writes.
+     *
+     * <p>A host that has ever lost its disk or its log cannot tell a new group from a lost one. Without this call, its member reports
+     * {@link GroupProblem#LOST_DATA}, and votes only after a leader has repaired it. If the other founders are no majority, the group waits:
+     * stop it, make this call, and start it again. The child of a {@linkplain #create(GroupConfig, int, StateWriter) split} needs no call.
+     *
+     * <p>After {@link #destroy}, the call is about the next generation. It deletes nothing, and may block. Repeat it if the host restarts
+     * before the group has a log. If a peer remembers that this member has voted in the group, the member waits for its repair nevertheless.
+     *
+     * @return false if nothing has changed, because this host's disk shows that the group has run
+     * @throws IllegalArgumentException if the group runs
+     * @throws IllegalStateException if the host is closed
+     * @throws IOException if the disk fails, or the group is still busy after 10 s: see {@link #stop}
+     */
+    public boolean declareNew(long group) throws IOException {
+        return opening.host().get().lifeCycle().declareNew(group);
+    }
+
+    /**
      * Stores a new, empty group of the given generation, for {@link #start}. You need this call only to use a number again on hosts of
      * which not all have {@linkplain #destroy destroyed} the generation before. With {@link GroupStart#JOIN}, the member ignores all earlier
      * generations. Otherwise like {@link #create(GroupConfig, int, StateWriter)}.
@@ -160,7 +181,8 @@ public final class RaftHost implements AutoCloseable {
      * the same members, generation and state, or only starts the group with {@link GroupStart#JOIN} and gets the state from the leader.
      *
      * <p>Blocks until the group is durable. You can repeat the call after a crash or a failure. To split a shard, call it while the
-     * parent's state machine applies the command.
+     * parent's state machine applies the command, on that thread. No earlier command may have created the same group. For a group that
+     * is no split, see {@link #declareNew}.
      *
      * @param config has the number, the first voters, and {@link GroupStart#NEW}
      * @param generation 0 for a number that is new, otherwise higher than all its earlier generations; at most 20,000

@@ -191,6 +191,9 @@ final class OperatedHost {
                         cluster.members(how == GroupStart.NEW ? group.founders : group.hosts))
                 .limits(GroupLimits.DEFAULT.withProposalBytesMax(COMMAND_BYTES_MAX)).build();
         if (kept.put(group.number, group) == null) {
+            if (founds) {
+                running.host().declareNew(group.number);
+            }
             running.host().create(config, group.generation);
         }
         RaftNode<Long> node = running.host().start(config, new MemoryStateMachine<>(new Count()));

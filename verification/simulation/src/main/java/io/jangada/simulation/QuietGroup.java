@@ -77,6 +77,9 @@ final class QuietGroup {
         }
         State state = new State(parts);
         try {
+            if (committed == 0) {
+                host.declareNew(group());
+            }
             RaftNode<Boolean> node = host.start(GroupConfig
                     .builder(group(), GroupStart.NEW, List.of(new Member(member, List.of())))
                     .tick(TICK).limits(SimulatedMember.LIMITS).build(),

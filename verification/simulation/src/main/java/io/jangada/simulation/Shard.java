@@ -100,6 +100,9 @@ final class Shard implements MemberView {
 
     private void start(SimulatedMember process) throws IOException {
         long id = process.id();
+        if (placement.start() == GroupStart.NEW && !placement.hasData(id)) {
+            process.host().declareNew(group);
+        }
         if (placement.generation() > 0) {
             process.host().create(config(), placement.generation());
         }

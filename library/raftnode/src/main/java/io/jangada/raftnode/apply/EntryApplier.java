@@ -107,6 +107,8 @@ public final class EntryApplier<R> implements AppliedIndex {
     private int position;
     private long reached;
     private boolean blocked;
+    /** The thread inside {@code apply}. Not volatile: a thread can find itself here only by its own write. */
+    private @Nullable Thread applying;
     /**
      * Written by the apply loop after the state machine has applied the entries; read by any
      * thread.
@@ -348,15 +350,22 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     private List<R> apply(CommandBatch batch) {
         boolean isApplied = false;
+        applying = Thread.currentThread();
         try {
             List<R> results = machine.apply(batch);
             isApplied = true;
             return results;
         } finally {
+            applying = null;
             if (!isApplied) {
                 failed = batch;
             }
         }
+    }
+
+    /** Whether the caller is inside the state machine's {@code apply}. Any thread. */
+    public boolean isApplyingOnThisThread() {
+        return Thread.currentThread().equals(applying);
     }
 
     private void restoreNow(ReceivedSnapshot file, Runnable then) {

@@ -12,7 +12,9 @@ import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.group.GroupStatus;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stalls;
+import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.status.internal.MemberDetails;
@@ -109,7 +111,11 @@ public final class Diagnosis implements GroupPart {
         addMembership(status, problems);
         if (voting.votingRight().state() == VotingRight.State.LOST_DATA) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
-                    "the member has lost data, and waits for a leader to repair it"));
+                    status.leader() != 0 || Generations.isPastStart(raft.last())
+                            ? "the member has lost data, and waits for a leader to repair it"
+                            : "the host has lost data, perhaps of this group, and the member waits for"
+                                    + " a leader to repair it. "
+                                    + LossScope.adviceIfNew(group.id())));
         }
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {
             problems.add(new Problem(GroupProblem.DISK_FULL,

@@ -65,7 +65,7 @@ public final class PeerRecovery {
         this.ledger = ledger;
         this.scope = scope;
         losses = file;
-        check = new LossCheck(file, groups, ledger, clock);
+        check = new LossCheck(file, groups, ledger, scope, clock);
         pages = new PagedReports(peers, file, groups, check, ledger);
         run = file.saved().run();
     }
@@ -75,7 +75,7 @@ public final class PeerRecovery {
             VotingRight.Start start, Acknowledgements acknowledgements, Rejoin rejoin) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), loop::handle,
                 (level, event, id) -> group.level(level, event), losses, check::knowsMissingRun,
-                scope::excludes);
+                scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(node.status().last()));
@@ -149,7 +149,6 @@ public final class PeerRecovery {
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.peerKnows(peer, report.known());
         ledger.receiveReport(peer, report, reply);
-        scope.maybeAsk(peer);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
@@ -201,6 +200,11 @@ public final class PeerRecovery {
                 group.loop().executeAlways(() -> rivals.heardLeader(group, message.from(),
                         last == null ? List.of() : last.addresses()));
             }
+            return false;
+        }
+        /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
+        if ((message instanceof Message.VoteRequest || message instanceof Message.VoteResponse)
+                && !group.votingRight().hasAnswerOf(message.from())) {
             return false;
         }
         return group.acknowledgements().counts(message,

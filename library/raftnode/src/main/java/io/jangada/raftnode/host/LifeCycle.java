@@ -16,6 +16,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.wal.SnapshotMark;
@@ -71,7 +72,8 @@ public final class LifeCycle {
     }
 
     /** Finds the stored groups. Called once, before the network starts. */
-    void open(Wal wal) {
+    void open(Wal wal) throws IOException {
+        host.lossScope.open(logIsLost);
         for (StoredGroup group : wal.groups()) {
             if (group.lastIndex() > 0) {
                 host.peers.expect(group.group());
@@ -135,12 +137,27 @@ public final class LifeCycle {
                 return false;
             }
             makeRoom(stored);
-            maybeRecordLoss(config, false);
+            groups.all().stream().filter(parent -> state != null && parent.isApplyingOnThisThread())
+                    .findFirst().ifPresentOrElse(
+                            parent -> host.lossScope.split(parent.group().id(), group),
+                            () -> host.lossScope.begin(group));
             saveAddresses(config);
             data.begin(config, first, state);
             if (config.start() == GroupStart.NEW) {
                 host.peers.expect(group);
             }
+            return true;
+        });
+    }
+
+    public boolean declareNew(long group) throws IOException {
+        return locked(group, () -> {
+            settle(group);
+            StoredGroup stored = data.stored(group);
+            if (Tombstone.of(stored) != Tombstone.DESTROYED && host.lossScope.hasRun(stored)) {
+                return false;
+            }
+            host.lossScope.declareNew(group);
             return true;
         });
     }
@@ -247,33 +264,35 @@ public final class LifeCycle {
         if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW) {
             EntryId first = Generations.emptyStart(Generations.of(stored.hardState().term()) + 1);
             host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
+            host.lossScope.begin(config.group());
             data.begin(config, first, null);
             return;
         }
         maybeRecordLoss(config, tombstone != Tombstone.NONE);
         if (tombstone != Tombstone.NONE) {
-            host.lossScope.include(config.group(), stored.hardState().term());
             data.revive(config.group());
         }
     }
 
-    /*
-     * Records a loss if the directory was used before and its log is gone: deleted, or damaged and set aside. Without that record, the
-     * next start would find the new, empty log and take the group for a new one.
-     */
+    /* The loss comes before the log. Otherwise the next start would find the new, empty log and take the group for a new one. */
     private void maybeRecordLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
         long group = config.group();
-        boolean isUnknown = data.stored(group).hardState().isEmpty();
-        if (wasGivenUp || (logIsLost && isUnknown)) {
+        StoredGroup stored = data.stored(group);
+        boolean isGone = wasGivenUp
+                || (stored.hardState().isEmpty() && (logIsLost || host.memberFile.has(group)));
+        if (wasGivenUp) {
             host.memberFile.add(group);
+        } else if (stored.lastIndex() == 0) {
+            host.lossScope.begin(group);
         }
-        boolean isGone = host.memberFile.has(group) && (wasGivenUp || isUnknown);
-        if (isGone && config.members().size() == 1 && !host.storedMembers.hadOthers(group)) {
+        if (isGone && host.memberFile.has(group) && config.members().size() == 1
+                && !host.storedMembers.hadOthers(group)) {
             data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group
-                    + " has no other member to repair it: restore the member's directories, or"
-                    + " begin with empty ones");
+                    + " has no other member to repair it. Keep the directories, and restore the group"
+                    + " from a backup into new ones"
+                    + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));
         }
     }
 

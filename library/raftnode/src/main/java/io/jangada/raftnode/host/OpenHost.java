@@ -34,6 +34,7 @@ import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.recovery.LossMark;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
@@ -167,7 +168,8 @@ public final class OpenHost {
         Groups<VotingGroup> voting = groups.view(RunningNode::voting);
         Groups<GossipGroup> gossip = groups.view(RunningNode::gossip);
         ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
-        lossScope = new LossScope(peers, memberFile, voting, ledger, writer::stored);
+        lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
+                walLoop, writer::stored, storedMembers::votesAlone);
         recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock);
         introductions = new Introductions(peers, gossip, recovery,
                 new PeerRemovals(peers, gossip, formerGroups, ledger, heartbeats), nodeLoop, clock,
@@ -184,6 +186,7 @@ public final class OpenHost {
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
     static OpenHost open(HostSettings from) throws IOException {
         WalIdentity identity = from.identity();
+        new LossMark(from.disk(), from.walDirectory()).setIfLogIsGone();
         Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
                 from.loops().background()).open(from.damagedLog(), from.peersDirectory());
         HostNetwork transport = null;

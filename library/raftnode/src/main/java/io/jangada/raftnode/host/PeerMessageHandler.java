@@ -73,10 +73,6 @@ final class PeerMessageHandler implements NetworkListener {
             }
             case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
             case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
-            case PeerMessage.GroupsWanted asked ->
-                host.nodeLoop.execute(() -> host.lossScope.receive(asked, reply));
-            case PeerMessage.StoredGroups list ->
-                host.nodeLoop.execute(() -> host.lossScope.receive(from, list));
             case PeerMessage.ProposalsRefused refusal ->
                 group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
             case PeerMessage.Removed removal -> group(removal.group())

@@ -570,6 +570,10 @@ public final class RunningNode<R> {
         return sleep;
     }
 
+    boolean isApplyingOnThisThread() {
+        return applier.isApplyingOnThisThread();
+    }
+
     boolean isOpen() {
         return isOpen;
     }

@@ -39,6 +39,11 @@ public final class StoredMembers {
         return file(group).read().stream().anyMatch(one -> one.id() != peers.memberId());
     }
 
+    /** Whether this member was the only voter of {@code group} when its addresses were written last. */
+    public boolean votesAlone(long group) {
+        return file(group).isOfOnlyVoter();
+    }
+
     /** The IDs of the members of a stored group, whose log begins with {@code marked}. The book has their addresses afterwards. */
     public Set<Long> read(long group, ConfState marked) {
         List<Member> written = file(group).read();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +51,7 @@ public final class LossCheck {
     private final MemberFile file;
     private final Groups<VotingGroup> groups;
     private final PromiseLedger ledger;
+    private final LossScope scope;
     private final Clock clock;
     /** By peer, this member's run that the peer has recorded. */
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
@@ -63,10 +65,11 @@ public final class LossCheck {
     private volatile Map<Long, EntryId> durable = Map.of();
 
     public LossCheck(MemberFile file, Groups<VotingGroup> groups, PromiseLedger ledger,
-            Clock clock) {
+            LossScope scope, Clock clock) {
         this.file = file;
         this.groups = groups;
         this.ledger = ledger;
+        this.scope = scope;
         this.clock = clock;
     }
 
@@ -80,17 +83,18 @@ public final class LossCheck {
         List.copyOf(waiting).forEach(group -> check(group, 1));
         Set<Long> lost = file.saved().losses.keySet();
         withoutDataTicks.keySet().retainAll(lost);
-        lost.stream().map(groups::get).filter(Objects::nonNull).forEach(group -> {
-            check(group.id(), 0);
-            failIfNobodyHasData(group);
-        });
+        lost.stream().map(groups::get).filter(Objects::nonNull)
+                .forEach(this::failIfNobodyHasData);
     }
 
-    /* Only a leader ends a loss, and only members without one elect it. A member that joins may just wait to be added. */
+    /*
+     * Only a leader ends a loss, and only members without one elect it. A start with NEW has no log only after a discard. Any other member
+     * waits, because its group may have moved to hosts that it does not know.
+     */
     private void failIfNobodyHasData(VotingGroup group) {
         boolean isHopeless = group.group().config().start() == GroupStart.NEW
                 && !group.status().isStopped() && group.status().leader() == 0
-                && !Generations.isPastStart(group.storage().durable())
+                && group.storage().lastIndex() == 0
                 && group.members().stream().filter(id -> id != group.group().memberId())
                         .map(peer -> ledger.lastReport(peer, group.id()))
                         .allMatch(report -> report.loss() != null
@@ -100,8 +104,9 @@ public final class LossCheck {
             withoutDataTicks.remove(group.id());
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
             group.loop().fail(new IllegalStateException("group " + group.id()
-                    + " can never elect a leader: all its members have discarded or lost"
-                    + " its data. To begin it again, destroy it on each host, and then start it with GroupStart.NEW"));
+                    + " can never elect a leader among the configured members: all have discarded or lost"
+                    + " its data. If it has moved to other hosts, start it with GroupStart.JOIN. To begin it"
+                    + " again, empty, destroy it on each host, and then start it with GroupStart.NEW"));
         }
     }
 
@@ -223,13 +228,15 @@ public final class LossCheck {
      * reveals the loss.
      */
     private void recordLostRun(long peer, Run run) {
-        file.markAllGroupsLost();
+        scope.coverAllGroups();
         boolean isRecorded = true;
+        Set<Long> started = new HashSet<>();
         for (VotingGroup group : groups.stream().toList()) {
-            isRecorded &= recordLoss(group, peer, run);
+            started.add(group.id());
+            isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
         if (isRecorded && !file.isFull()) {
-            file.update(record -> record.addLostRun(run), () -> {});
+            scope.record(run, started);
         }
     }
 

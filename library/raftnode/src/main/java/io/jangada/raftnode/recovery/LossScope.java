@@ -1,103 +1,167 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
-import io.jangada.raftnode.group.Groups;
-import io.jangada.raftnode.peers.Peers;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.StoredGroup;
-import java.util.Collections;
-import java.util.HashSet;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
- * Knows which groups existed when this member lost data. Its own disk cannot tell, so it asks each peer once for its groups.
+ * Decides which groups a loss of data covers (docs/spec/LossScope.tla). The lost disk may have had any group, and no peer can rule that
+ * out. So the loss covers each group on the disk, and each group that begins here later. Two things prove that a group is new: the
+ * program {@linkplain #declareNew says so}, or a parent without a loss {@linkplain #split splits}.
  *
- * <p>Each vote and acknowledgement goes to a member that has stored the term of a campaign. So if no other voter had such a term after the
- * loss, this member has promised nothing in that group. A peer that may have lost its own data does not answer yet.
- *
- * <p>Belongs to the node loop, except {@link #include}.
+ * <p>Thread-safe: a concurrent set, and flags that only turn on.
  */
 public final class LossScope {
-    private final Peers peers;
+    private static final Logger LOGGER = System.getLogger(LossScope.class.getName());
+
     private final MemberFile file;
-    private final Groups<VotingGroup> groups;
-    private final PromiseLedger ledger;
+    private final LossMark mark;
+    private final Executor walLoop;
     private final Supplier<List<StoredGroup>> stored;
-    /** By group, the latest range of terms that existed. */
-    private final Map<Long, Integer> existed = new ConcurrentHashMap<>();
-    private final Set<Long> answered = new HashSet<>();
+    private final LongPredicate votesAlone;
+    /** The groups that did not exist before this run. */
+    private final Set<Long> newGroups = ConcurrentHashMap.newKeySet();
 
-    /** @param stored the groups in this host's log, in ascending order */
-    public LossScope(Peers peers, MemberFile file, Groups<VotingGroup> groups, PromiseLedger ledger,
-            Supplier<List<StoredGroup>> stored) {
-        this.peers = peers;
+    /* Written by the thread that opens the host and by the node loop, read by any thread. */
+    private volatile boolean hasEverLostData;
+    private volatile boolean isLossOfThisRun;
+
+    /**
+     * @param stored the groups in this host's log
+     * @param votesAlone whether this member is the only voter of a stored group; may block
+     */
+    public LossScope(MemberFile file, LossMark mark, Executor walLoop,
+            Supplier<List<StoredGroup>> stored, LongPredicate votesAlone) {
         this.file = file;
-        this.groups = groups;
-        this.ledger = ledger;
+        this.mark = mark;
+        this.walLoop = walLoop;
         this.stored = stored;
+        this.votesAlone = votesAlone;
     }
 
-    /** Asks {@code peer} for its groups, if this run needs them. */
-    public void maybeAsk(long peer) {
-        if (file.hasSeenLoss() && !answered.contains(peer)) {
-            peers.send(peer, new PeerMessage.GroupsWanted(file.saved().run(), Long.MIN_VALUE));
+    /** Reads what the disk says of earlier losses. Called once, before any group starts. Blocks. */
+    public void open(boolean logIsLost) throws IOException {
+        boolean isMarked = mark.isSet();
+        hasEverLostData = isMarked || logIsLost || mark.isLogSetAside()
+                || !file.saved().lostRuns.isEmpty();
+        if (hasEverLostData && !isMarked) {
+            restoreWithdrawnLosses();
+            file.update(record -> {}, this::setMark);
         }
-    }
-
-    public void receive(PeerMessage.GroupsWanted asked, Consumer<PeerMessage> reply) {
-        if (groups.stream().anyMatch(group -> group.status().votes())) {
-            reply.accept(new PeerMessage.StoredGroups(asked, stored.get().stream()
-                    .filter(one -> one.group() >= asked.first()
-                            && Generations.hasCampaigned(one.hardState().term()))
-                    .limit(PeerMessage.StoredGroups.GROUPS_MAX)
-                    .collect(Collectors.toMap(StoredGroup::group, one -> one.hardState().term()))));
-        }
-    }
-
-    /** Takes a part of the list of {@code peer}. Only the part before has asked for it, so the last part completes the list. */
-    public void receive(long peer, PeerMessage.StoredGroups list) {
-        if (!list.asked().run().equals(file.saved().run()) || answered.contains(peer)) {
-            return;
-        }
-        list.terms().forEach(this::include);
-        if (list.terms().size() < PeerMessage.StoredGroups.GROUPS_MAX) {
-            answered.add(peer);
-        } else {
-            peers.send(peer, new PeerMessage.GroupsWanted(list.asked().run(),
-                    Collections.max(list.terms().keySet())));
+        if (file.mayLackLosses()) {
+            coverAllGroups();
+            coverStoredGroups(Set.of());
         }
     }
 
-    /** Records that {@code group} existed in {@code term}. */
-    public void include(long group, long term) {
-        existed.merge(group, Generations.range(term), Math::max);
+    /* Release 3589b6a5 set no mark, and ended a loss if no founder remembered the group. */
+    private void restoreWithdrawnLosses() {
+        List<StoredGroup> logs = stored.get().stream().filter(log -> log.lastIndex() > 0).toList();
+        logs.stream().filter(log -> !hasEntries(log)).forEach(log -> file.add(log.group()));
+        if (!logs.isEmpty()) {
+            LOGGER.log(Level.WARNING, "this host has lost data before the upgrade. If one of its"
+                    + " groups had moved away from its founders, the member may have voted before its"
+                    + " repair: check that group for lost writes (docs/upgrading.md)");
+        }
     }
 
-    /** Whether the group has certainly begun after the loss. False once a leader repairs this member, because that repair must end. */
-    public boolean excludes(long id) {
-        VotingGroup group = groups.get(id);
-        if (group == null || file.saved().losses.getOrDefault(id, false)) {
-            return false;
+    /** Whether this run has found a loss that covers {@code group}, which has not recovered since. */
+    public boolean covers(long group) {
+        return isLossOfThisRun && !isCleared(group);
+    }
+
+    private boolean isCleared(long group) {
+        return newGroups.contains(group) || file.hasRecovered(group);
+    }
+
+    /** Called when a peer names a run that the disk does not remember. That run may have written to any group. */
+    void coverAllGroups() {
+        hasEverLostData = true;
+        isLossOfThisRun = true;
+    }
+
+    /** Stores the lost {@code run}, together with a loss for each group on the disk. Those that have {@code started} record their own. */
+    void record(Run run, Set<Long> started) {
+        file.update(record -> {
+            if (!record.lostRuns.contains(run)) {
+                coverStoredGroups(started);
+                record.addLostRun(run);
+            }
+        }, this::setMark);
+    }
+
+    /* No other member could repair an only voter. */
+    private void coverStoredGroups(Set<Long> started) {
+        stored.get().stream().filter(log -> log.lastIndex() > 0).map(StoredGroup::group)
+                .filter(group -> !started.contains(group) && covers(group) && !file.has(group)
+                        && !votesAlone.test(group))
+                .forEach(file::add);
+    }
+
+    private void setMark() {
+        walLoop.execute(() -> {
+            try {
+                mark.set();
+            } catch (IOException failed) { // The next start finds the lost run or the damaged log, and tries again.
+                LOGGER.log(Level.WARNING, "the loss of data is not marked yet: " + failed);
+            }
+        });
+    }
+
+    /** Called before {@code group} begins or joins without a log. */
+    public void begin(long group) {
+        if (hasEverLostData && !newGroups.contains(group)) {
+            file.add(group);
         }
-        long term = group.votingRight().startTerm();
-        if (Generations.hasCampaigned(term)
-                || existed.getOrDefault(id, -1) >= Generations.range(term)) {
-            return false;
+    }
+
+    /**
+     * Like {@link #begin}, for a group that a command of {@code parent} creates. If the parent has no loss, that command follows its repair
+     * in the log. So the child did not exist when this host lost data.
+     */
+    public void split(long parent, long child) {
+        if (file.has(parent) || covers(parent)) {
+            begin(child);
+        } else if (isCleared(parent)) {
+            newGroups.add(child);
         }
-        Set<Long> others = group.members();
-        others.remove(peers.memberId());
-        // The configuration of a member that joins may name hosts that never had the group.
-        boolean areMembers = group.status().membership().isKnown()
-                ? group.fence().isOwn(term)
-                : others.stream()
-                        .anyMatch(peer -> ledger.lastReport(peer, id).durable().index() > 0);
-        return areMembers && !others.isEmpty() && answered.containsAll(others);
+    }
+
+    /** Whether the disk shows that the group of {@code log} has run: by an entry, a vote, or a leader that has begun the repair. */
+    public boolean hasRun(StoredGroup log) {
+        HardState promised = log.hardState();
+        return hasEntries(log) || promised.vote() != 0
+                || (log.lastIndex() == 0 && Generations.hasCampaigned(promised.term()))
+                || file.saved().losses.getOrDefault(log.group(), false);
+    }
+
+    private static boolean hasEntries(StoredGroup log) {
+        return Generations.isPastStart(new EntryId(log.mark().id().term(), log.lastIndex()));
+    }
+
+    /** Takes the program's word that {@code group} has never run. A peer that remembers a promise in the group still proves a loss. */
+    public void declareNew(long group) {
+        newGroups.add(group);
+        if (file.has(group)) {
+            file.forget(group);
+        }
+    }
+
+    /** What the user can do for a member that has a loss and no entries. */
+    public static String adviceIfNew(long group) {
+        return ("Only if group %s has never run: stop it on each host, call RaftHost.declareNew(%<s),"
+                + " and start it again").formatted(group);
     }
 }

@@ -6,12 +6,6 @@ public interface Losses {
     /** Whether this member has lost data of the group. */
     boolean has(long group);
 
-    /**
-     * Whether the loss affects the whole directory. A group that starts later has then lost data too, unless the {@link LossScope} excludes
-     * it.
-     */
-    boolean coversAllGroups();
-
     /** Whether the group has lost data, and its recovery must wait until other groups have recovered. */
     boolean isQueued(long group);
 

@@ -43,10 +43,6 @@ public final class MemberFile implements Losses {
     /* Written by the WAL loop, read by any thread. */
     private volatile MemberRecord saved;
     private volatile boolean isFull;
-    /** Written by the node loop, read by any thread. */
-    private volatile boolean coversAllGroups;
-    /** Set by the thread that records a loss, read by the node loop. */
-    private volatile boolean hasSeenLoss;
 
     /**
      * Reads the record and adds a new run. Blocks until that is durable. The caller holds the directory's lock, and closes {@code file}.
@@ -69,8 +65,6 @@ public final class MemberFile implements Losses {
         file.write(next.encode());
         saved = new MemberRecord(next.encode());
         lost.addAll(next.losses.keySet());
-        hasSeenLoss = !lost.isEmpty();
-        coversAllGroups = lost.size() == MemberRecord.LOSSES_MAX;
     }
 
     private static MemberRecord read(SlotFile file, WalIdentity identity) {
@@ -144,19 +138,9 @@ public final class MemberFile implements Losses {
         }
     }
 
-    /** Makes the loss cover all groups, including those that start later: a lost run may have written to any group. */
-    void markAllGroupsLost() {
-        coversAllGroups = true;
-    }
-
-    /** Whether this run has known of a loss, even if that is repaired. */
-    boolean hasSeenLoss() {
-        return hasSeenLoss || coversAllGroups;
-    }
-
-    @Override
-    public boolean coversAllGroups() {
-        return coversAllGroups;
+    /** Whether the record has no room for a further loss. After a restart, any group may then have one. */
+    boolean mayLackLosses() {
+        return saved.losses.size() == MemberRecord.LOSSES_MAX;
     }
 
     @Override
@@ -180,7 +164,6 @@ public final class MemberFile implements Losses {
     public void add(long group) {
         recovered.remove(group);
         lost.add(group);
-        hasSeenLoss = true;
         update(record -> record.losses.putIfAbsent(group, false), () -> {});
     }
 
@@ -191,7 +174,7 @@ public final class MemberFile implements Losses {
         update(record -> record.losses.remove(group), then);
     }
 
-    /** Drops the loss and the peers' logs of a destroyed group. */
+    /** Drops the loss and the peers' logs of a group that is destroyed, or new. */
     void forget(long group) {
         recovered.remove(group);
         lost.remove(group);

@@ -16,6 +16,7 @@ import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Report.Loss;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
@@ -167,13 +168,18 @@ public final class Rejoin implements GroupPart {
         if (!hasWarned && isStuck) {
             hasWarned = true;
             LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
-                    "nobody can be elected any more: too many voters have lost"
-                            + " data, as after their disks were put back to copies that were not made"
-                            + " at the same moment. Begin a new cluster with the state of the member whose"
-                            + " log ends with the highest term, and then the highest index"
+                    "nobody can be elected any more: too many voters have lost data" + advice()
                             + " group={0,number,#} voters={1} in-order={2}",
                     group.id(), conf.voters().size(), intactVoters);
         }
+    }
+
+    private String advice() {
+        return Generations.isPastStart(node.status().last())
+                ? ", as after their disks were put back to copies that were not made at the same moment."
+                        + " Keep all directories, and continue the group with the state of the member"
+                        + " whose log ends with the highest term, and then the highest index"
+                : ". " + LossScope.adviceIfNew(group.id());
     }
 
     /** Whether the {@code reachable} voters are a quorum of the configuration without {@code peer}. */

@@ -32,7 +32,6 @@ import java.util.function.Supplier;
  * ASKING,      a peer knows a run or a promise that is missing here      LOST_DATA
  * VOTING       the same, and this member is the only voter that it knows LEFT_BEHIND
  * LOST_DATA    the change that names this loss's token is applied        RECOVERED
- *              the group has begun after the loss                        ASKING
  * RECOVERED    the record of the loss is deleted                         VOTING
  * LEFT_BEHIND  none: the group stops once it hears the real leader
  * </pre>
@@ -74,7 +73,7 @@ public final class VotingRight {
     private final LogLevels levels;
     private final Losses losses;
     private final LongPredicate knowsMissingRun;
-    private final LongPredicate isNewerThanLoss;
+    private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
     private final Set<Long> warned = new HashSet<>();
@@ -84,18 +83,17 @@ public final class VotingRight {
     private int majorityTicks;
     /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
     private boolean hasRecovered;
-    private boolean lacksPromise;
     /** Written by the node loop, read by any thread. */
     private volatile State state;
 
     /**
      * @param events learns when the state or the voters may have changed
      * @param knowsMissingRun whether a peer has named a run that the directory does not remember
-     * @param isNewerThanLoss see {@link LossScope#excludes}
+     * @param isCoveredByLoss see {@link LossScope#covers}
      */
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
             Consumer<GroupEvent> events, LogLevels levels, Losses losses,
-            LongPredicate knowsMissingRun, LongPredicate isNewerThanLoss) {
+            LongPredicate knowsMissingRun, LongPredicate isCoveredByLoss) {
         this.start = start;
         this.group = start.config().group();
         this.membership = membership;
@@ -103,7 +101,7 @@ public final class VotingRight {
         this.levels = levels;
         this.losses = losses;
         this.knowsMissingRun = knowsMissingRun;
-        this.isNewerThanLoss = isNewerThanLoss;
+        this.isCoveredByLoss = isCoveredByLoss;
         state = losses.has(group) ? State.LOST_DATA : State.ASKING;
         hasRecovered = losses.hasRecovered(group);
     }
@@ -131,10 +129,6 @@ public final class VotingRight {
 
     public boolean votes() {
         return state == State.VOTING;
-    }
-
-    long startTerm() {
-        return start.log().term();
     }
 
     long token() {
@@ -174,25 +168,13 @@ public final class VotingRight {
 
     /** Like {@link #checkAnswers()}, after {@code ticks} of 100 ms have passed. */
     void checkAnswers(int ticks) {
-        maybeWithdrawLoss();
         if (state != State.ASKING || !knowsMembers()) {
             return;
         }
-        if (losses.coversAllGroups() && !hasRecovered && !isAlone()) {
+        if (isCoveredByLoss.test(group) && !isAlone()) {
             lost("the data directory has lost data of all its groups");
         } else if (hasEnoughAnswers(ticks)) {
             startVoting();
-        }
-    }
-
-    private void maybeWithdrawLoss() {
-        boolean isSuspected = state == State.LOST_DATA
-                || (state == State.ASKING && losses.coversAllGroups());
-        if (isSuspected && !hasRecovered && !lacksPromise && isNewerThanLoss.test(group)) {
-            hasRecovered = true;
-            state = State.ASKING;
-            losses.remove(group, () -> {});
-            report();
         }
     }
 
@@ -253,7 +235,6 @@ public final class VotingRight {
         // Once this member has reported that it votes, a late answer may name promises of this very start.
         boolean isLate = votes() && answered.contains(peer);
         if (!isLate && promise.compareTo(start.log()) > 0) {
-            lacksPromise = true;
             lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));

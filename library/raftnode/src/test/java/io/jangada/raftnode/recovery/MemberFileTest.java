@@ -72,13 +72,13 @@ class MemberFileTest {
         }
         loops.runFor(Duration.ofMillis(1));
         assertThat(file.saved().losses).doesNotContainKey((long) MemberRecord.LOSSES_MAX);
-        assertThat(open(1).coversAllGroups()).isTrue();
+        assertThat(open(1).mayLackLosses()).isTrue();
 
         file.remove(0, () -> {});
         file.remove(1, () -> {});
         loops.runFor(Duration.ofMillis(1));
         MemberFile next = open(1);
-        assertThat(next.coversAllGroups()).isFalse();
+        assertThat(next.mayLackLosses()).isFalse();
         assertThat(next.has(MemberRecord.LOSSES_MAX)).isTrue();
         assertThat(next.has(0)).isFalse();
     }

@@ -39,7 +39,7 @@ class VotingRightTest {
                 List.of(member(1), member(2), member(3))).build();
         return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN),
                 () -> membership, events::add, LogLevels.UNCHANGED, losses, doubting::contains,
-                group -> false);
+                group -> losses.coversAllGroups);
     }
 
     private static RecoveryAnswer answer(EntryId promise) {
@@ -75,11 +75,6 @@ class VotingRightTest {
         @Override
         public boolean hasRecovered(long group) {
             return false;
-        }
-
-        @Override
-        public boolean coversAllGroups() {
-            return coversAllGroups;
         }
 
         @Override

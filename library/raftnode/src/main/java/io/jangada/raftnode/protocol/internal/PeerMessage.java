@@ -36,8 +36,11 @@ import java.util.Set;
 public sealed interface PeerMessage {
     /** The tag of each kind, and the first version that knows it. */
     final class Tags {
-        /** With these tags, a leader of version 1 could let another member send its snapshots. */
-        public static final Set<Integer> RETIRED = Set.of(3, 4, 5);
+        /**
+         * With 3 to 5, a leader of version 1 could let another member send its snapshots. With 18 and 19, a member of version 4 asks for a
+         * peer's groups. It must get no answer, or it would vote in a group that the peer has only forgotten.
+         */
+        public static final Set<Integer> RETIRED = Set.of(3, 4, 5, 18, 19);
 
         public static final MessageTable<PeerMessage> TABLE = new MessageTable<>(RETIRED, List.of(
                 new Kind<>(1, V1, Introduction.class, Introduction::read),
@@ -52,9 +55,6 @@ public sealed interface PeerMessage {
                 new Kind<>(13, V3, PagesWanted.class, in -> new PagesWanted()),
                 new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
                 new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read),
-                new Kind<>(18, V4, GroupsWanted.class,
-                        in -> new GroupsWanted(Run.read(in), in.int64())),
-                new Kind<>(19, V4, StoredGroups.class, StoredGroups::read),
                 new Kind<>(20, V4, ChecksumWanted.class,
                         in -> new ChecksumWanted(in.int64(), in.int64(), in.int64(), in.int32())),
                 new Kind<>(21, V4, LogEndWanted.class,
@@ -253,39 +253,6 @@ public sealed interface PeerMessage {
     record PagesWanted() implements PeerMessage {
         @Override
         public void write(FieldWriter out) {}
-    }
-
-    /** The sender's {@code run} has found a loss, and asks for the receiver's groups from the number {@code first} on. */
-    record GroupsWanted(Run run, long first) implements PeerMessage {
-        @Override
-        public void write(FieldWriter out) {
-            run.write(out);
-            out.int64(first);
-        }
-    }
-
-    /**
-     * The groups of the sender that have had a campaign, whether they run, are stopped or are destroyed.
-     *
-     * @param terms by group, its term. More groups may follow if there are {@link #GROUPS_MAX}
-     */
-    record StoredGroups(GroupsWanted asked, Map<Long, Long> terms) implements PeerMessage {
-        public static final int GROUPS_MAX = 4_000;
-
-        public StoredGroups {
-            terms = Map.copyOf(terms);
-        }
-
-        @Override
-        public void write(FieldWriter out) {
-            asked.write(out);
-            out.map(terms, out::int64);
-        }
-
-        private static StoredGroups read(FieldReader in) {
-            return new StoredGroups(new GroupsWanted(Run.read(in), in.int64()),
-                    in.map(GROUPS_MAX, in::int64));
-        }
     }
 
     /**

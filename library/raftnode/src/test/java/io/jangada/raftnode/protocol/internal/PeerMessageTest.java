@@ -49,12 +49,10 @@ class PeerMessageTest {
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
+    private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true, new Stalls(false, true)),
-            new PeerMessage.GroupsWanted(new Run(1, 2), -3),
-            new PeerMessage.StoredGroups(new PeerMessage.GroupsWanted(new Run(1, 2), -3),
-                    Map.of(4L, 5L)),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
@@ -124,7 +122,7 @@ class PeerMessageTest {
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V3) <= 0);
         }
         assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
-                .hasSameElementsAs(PeerMessage.Tags.RETIRED);
+                .hasSameElementsAs(RETIRED_AFTER_V1).isSubsetOf(PeerMessage.Tags.RETIRED);
     }
 
     @Test
@@ -141,9 +139,11 @@ class PeerMessageTest {
         IntStream.range(0, 256).filter(tag -> !known.contains(tag)).forEach(
                 tag -> assertThat(PeerMessage.decode(withByte(REMOVED.encode(), 0, tag)))
                         .isEmpty());
-        for (int tag : PeerMessage.Tags.RETIRED) {
+        for (int tag : RETIRED_AFTER_V1) {
             assertThat(PeerMessage.decode(sample(V1, "retired." + tag))).isEmpty();
         }
+        assertThat(PeerMessage.Tags.RETIRED).filteredOn(tag -> !RETIRED_AFTER_V1.contains(tag))
+                .containsOnly(18, 19);
     }
 
     @Test
