@@ -48,9 +48,8 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
             // also waits until the state has the entries that have left memory.
             long applied = Math.max(status.applied(), storage.firstIndexInMemory() - 1);
             List<Entry> entries = entriesFrom(applied);
-            CompletableFuture<?> unusedEnd = node.reads()
-                    .read(Consistency.atLeast(applied), machine::snapshot)
-                    .thenApplyAsync(taken -> write(file, state(taken), entries),
+            CompletableFuture<?> unusedEnd = takeState(applied)
+                    .thenApplyAsync(state -> write(file, state, entries),
                             applyLoop::executeBeside)
                     .thenAccept(tail -> done.complete(tail.summary(status.commit())))
                     .exceptionally(failure -> {
@@ -59,6 +58,14 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
                     });
         });
         return done;
+    }
+
+    /* A removed member refuses reads. But it may have the last copy, if a rival group has reported its removal. */
+    private CompletableFuture<StateSnapshot> takeState(long applied) {
+        return group.status().isRemoved() && node.status().applied() >= applied
+                ? CompletableFuture.supplyAsync(machine::snapshot, applyLoop)
+                : node.reads().read(Consistency.atLeast(applied), machine::snapshot)
+                        .thenApply(this::state);
     }
 
     /*
