@@ -2,8 +2,8 @@
 package io.jangada.raftnode;
 
 /**
- * The reaction of a host to a damaged log, if the damage may affect entries that the member has
- * acknowledged.
+ * The reaction of a host that opens a damaged log, if the damage may affect entries that the member has
+ * acknowledged. An I/O error is no damage: the host then does not open, and changes nothing.
  */
 public enum DamagedLog {
     /** The host does not start and changes nothing. The error names the file and the offset. */
@@ -14,9 +14,6 @@ public enum DamagedLog {
      * state machine lacks, and makes it a voter again. If this member is the
      * only voter of one of its groups, nobody can repair it: the host then does as with
      * {@link #REFUSE}.
-     *
-     * <p>A running host may find damage in the entries of a stopped group. Once that keeps the log above its limit, the host sets aside
-     * this group's entries alone, even those of an only voter.
      */
     REJOIN
 }

@@ -19,6 +19,8 @@ public interface GroupProblem {
     String DISK_FULL = "disk-full";
     /** This host's log waits for its disk. */
     String DISK_HANGS = "disk-hangs";
+    /** This host cannot read entries of the group. It deletes nothing, so its log grows beyond the limit. */
+    String LOG_UNREADABLE = "log-unreadable";
     /** A call of this group's state machine has not returned for ten seconds. */
     String APPLY_HANGS = "apply-hangs";
     /** Committed entries wait, because all apply threads of this host are busy. */

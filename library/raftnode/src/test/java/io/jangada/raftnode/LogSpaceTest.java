@@ -96,26 +96,57 @@ class LogSpaceTest {
     }
 
     @Test
-    void stoppedGroupWithABadSectorIsDroppedAndRepairedAtItsNextStart() throws IOException {
+    void stoppedGroupWithABadSectorIsReportedAndTheAdviceKeepsAllWrites() throws IOException {
         begin(DamagedLog.REJOIN, 1, 2, 3);
         hosts.stop(1, ODD);
         breakSectorWith("o");
 
-        assertThat(peakBytesUnderLoad()).isLessThanOrEqualTo(bound(2));
-        hosts.start(1, config(ODD, 1, 2, 3));
+        assertThat(peakBytesUnderLoad()).isGreaterThan(bound(2));
+        assertThat(problems()).containsExactly(GroupProblem.STOPPED, GroupProblem.LOG_UNREADABLE);
+        assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).contains(ODD);
+
+        hosts.lead(2, ODD);
+        hosts.write(2, ODD, "without 1");
+        hosts.host(1).discard(ODD);
+        hosts.start(1, GroupConfig.builder(ODD, GroupStart.JOIN, config(ODD, 1, 2, 3).members())
+                .limits(Cluster.LIMITS).build());
+        hosts.awaitLines(1, ODD, LINE, LINE, "without 1");
+        assertThat(problems()).doesNotContain(GroupProblem.LOG_UNREADABLE);
+        assertThat(closedBytes()).isLessThanOrEqualTo(bound(2));
+    }
+
+    @Test
+    void onlyVoterHasAllWritesOnceReadsWorkAgain() throws IOException {
+        begin(DamagedLog.REJOIN, 1);
+        hosts.stop(1, ODD);
+        hosts.cluster.disk(1).failReads(Integer.MAX_VALUE);
+        assertThat(peakBytesUnderLoad()).isGreaterThan(bound(2));
+
+        hosts.cluster.disk(1).failReads(0);
+        for (int i = 0; i < 100; i++) {
+            hosts.cluster.succeed(
+                    hosts.host(1).node(1).orElseThrow().propose(Bytes.wrap(new byte[2_000])));
+        }
+
+        assertThat(closedBytes()).isLessThanOrEqualTo(bound(2));
+        assertThat(problems()).containsExactly(GroupProblem.STOPPED);
+        hosts.start(1, config(ODD, 1));
         hosts.awaitLines(1, ODD, LINE, LINE);
     }
 
     @Test
-    void onlyVoterKeepsItsReadableEntriesInAFileAndDoesNotStartEmpty() throws IOException {
+    void onlyVoterKeepsItsDamagedLogForARepair() throws IOException {
         begin(DamagedLog.REJOIN, 1);
         hosts.stop(1, ODD);
-        hosts.cluster.disk(1).flipBit(segments().getFirst(), offsetOf("o"), 0);
+        long offset = offsetOf("o");
+        hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
 
-        assertThat(peakBytesUnderLoad()).isLessThanOrEqualTo(bound(2));
-        assertThat(content(Path.of("/member/damaged/100-4.entries"))).containsOnlyOnce(LINE);
-        assertThatThrownBy(() -> hosts.start(1, config(ODD, 1)))
-                .hasMessageContaining("its log is gone");
+        assertThat(peakBytesUnderLoad()).isGreaterThan(bound(2));
+        assertThatThrownBy(() -> hosts.start(1, config(ODD, 1))).hasMessageContaining("is damaged");
+
+        hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
+        hosts.start(1, config(ODD, 1));
+        hosts.awaitLines(1, ODD, LINE, LINE);
     }
 
     @Test
@@ -128,6 +159,10 @@ class LogSpaceTest {
         hosts.host(1).destroy(ODD);
         hosts.pause();
         assertThat(closedBytes()).isLessThanOrEqualTo(bound(0));
+    }
+
+    private List<String> problems() {
+        return hosts.node(1, ODD).details().problems().stream().map(GroupProblem::kind).toList();
     }
 
     private void begin(DamagedLog ifDamaged, long... members) throws IOException {

@@ -43,7 +43,7 @@ class WalWriterTest {
                 new WalIdentity(7, 1), Runnable::run).wal();
         writer = new WalWriter(wal, loops.loop("wal", thrown -> {
             throw new AssertionError(thrown);
-        }), new Instruments(RaftMetrics.NONE, loops.clock()), Long.MAX_VALUE, group -> {});
+        }), new Instruments(RaftMetrics.NONE, loops.clock()), Long.MAX_VALUE);
     }
 
     /** So many jobs wait on a host with many groups after a slow force. */

@@ -72,14 +72,10 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     void discard(long group) throws IOException {
-        discardLog(group);
-        snapshots.deleteAll(group);
-    }
-
-    void discardLog(long group) throws IOException {
         Tombstone before = Tombstone.of(stored(group));
         members.discarded(group);
         replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before);
+        snapshots.deleteAll(group);
     }
 
     void destroy(long group) throws IOException {

@@ -317,34 +317,6 @@ public final class LifeCycle {
         });
     }
 
-    /**
-     * Drops the log of a group that does not run, if an entry cannot be read. No start could use that log, and it would keep all later
-     * segments of the other groups. The snapshots stay, and a file gets the readable entries. Blocks.
-     */
-    void dropDamagedLog(long group) {
-        try {
-            locked(group, () -> {
-                if (groups.runs(group)) {
-                    return false;
-                }
-                settle(group);
-                Path saved = host.settings.snapshotDirectory().resolveSibling("damaged")
-                        .resolve(group + "-" + data.stored(group).lastIndex() + ".entries");
-                if (new Salvage(host.settings.disk(), saved).maybeSave(data.stored(group))) {
-                    data.discardLog(group);
-                    LOGGER.log(Level.ERROR,
-                            "the log of a stopped group was damaged, and is dropped: the other members repair this one at its"
-                                    + " next start; if there are none, restore the group from an export group="
-                                    + group + " readable-entries=" + saved);
-                }
-                return true;
-            });
-        } catch (IOException | IllegalStateException busyOrClosed) { // The log asks again.
-            LOGGER.log(Level.WARNING, "the damaged log of a stopped group is not dropped yet group="
-                    + group + " reason=\"" + busyOrClosed.getMessage() + '"');
-        }
-    }
-
     /** Makes {@code change} while no other call changes the data of {@code group}. Blocks. */
     <T> T locked(long group, Change<T> change) throws IOException {
         locks.lock(group);

@@ -9,7 +9,6 @@ import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.Introductions;
@@ -146,8 +145,7 @@ public final class OpenHost {
         bursts = new LogBursts(memberId, nodeLoop);
         instruments = new Instruments(from.metrics(), clock);
 
-        writer = new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax(),
-                this::holdsDamagedLog);
+        writer = new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax());
         scheduler = new FairScheduler(nodeLoop, fileWork, network::isCongested,
                 from.applyThreads());
         logMemory = new LogMemory(LOGS_BYTES_MAX, groups::count);
@@ -294,12 +292,6 @@ public final class OpenHost {
             heartbeats.turnOn();
         }
         unknownGroups.groupStarted();
-    }
-
-    private void holdsDamagedLog(long group) {
-        if (settings.damagedLog() == DamagedLog.REJOIN && !groups.runs(group)) {
-            settings.loops().background().execute(() -> lifeCycle.dropDamagedLog(group));
-        }
     }
 
     private void rowChanged(long peer, long group) {

@@ -27,6 +27,7 @@ import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
@@ -455,9 +456,11 @@ public final class RunningNode<R> {
 
     public GroupDetails details() {
         RaftStatus status = status();
+        List<GroupProblem> problems = new ArrayList<>(diagnosis.problems(status, failedEntries));
+        host.writer.unreadable(group.id()).ifPresent(
+                why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
         return new MemberDetails(group.id(), Generations.of(status.last().term()),
-                host.settings.version(), status, diagnosis.followers(),
-                diagnosis.problems(status, failedEntries));
+                host.settings.version(), status, diagnosis.followers(), problems);
     }
 
     public RaftStatus status() {

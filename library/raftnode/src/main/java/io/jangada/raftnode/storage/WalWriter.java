@@ -25,9 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,10 @@ public final class WalWriter {
     private static final Logger LOGGER = Loggers.named("host.WalWriter");
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int CHUNK = 256;
+    private static final String UNREADABLE = "entries of the group cannot be read, so the host keeps"
+            + " all later log files, beyond their limit: check the disk. If the error stays, and the"
+            + " group commits writes while it is stopped here, discard it here, and start it with"
+            + " GroupStart.JOIN and an empty state. Otherwise keep the files, which may be the last copy";
 
     private sealed interface Job {}
 
@@ -94,18 +99,18 @@ public final class WalWriter {
     private volatile long forces;
     private volatile boolean isOverLimit;
     private volatile boolean hasGroups;
+    /** The groups whose unreadable entries keep the log above its limit. Written by the WAL loop, read by any thread. */
+    private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
 
     /**
      * Takes {@code wal} over.
      *
      * @param closedBytesMax the size of the closed segments above which groups must give up old entries
-     * @param damaged gets a group whose unreadable entries keep the log above that size; it must not block
      */
-    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax,
-            LongConsumer damaged) {
+    public WalWriter(Wal wal, EventLoop loop, Instruments instruments, long closedBytesMax) {
         this.closedBytesMax = closedBytesMax;
         this.wal = wal;
-        wal.limit(closedBytesMax, new Requests(damaged));
+        wal.limit(closedBytesMax, new Requests());
         this.loop = loop;
         this.instruments = instruments;
         hasGroups = wal.groups().stream().anyMatch(group -> !group.hardState().isEmpty());
@@ -134,6 +139,11 @@ public final class WalWriter {
     /** Whether the closed segments are larger than their limit. Any thread. */
     public boolean isOverLimit() {
         return isOverLimit;
+    }
+
+    /** The explanation for the operator, if unreadable entries of {@code group} keep the log above its limit. Any thread. */
+    public Optional<String> unreadable(long group) {
+        return unreadable.contains(group) ? Optional.of(UNREADABLE) : Optional.empty();
     }
 
     /** The payload of the entries that wait for the disk, in all groups. Any thread. */
@@ -412,15 +422,10 @@ public final class WalWriter {
         wal.purge();
         closedBytes = wal.closedBytes();
         isOverLimit = closedBytes > closedBytesMax;
+        unreadable.removeIf(group -> !isOverLimit || !wal.oldestHolders().containsKey(group));
     }
 
     private final class Requests implements SpaceListener {
-        private final LongConsumer overdue;
-
-        Requests(LongConsumer overdue) {
-            this.overdue = overdue;
-        }
-
         @Override
         public void release(long group, long index) {
             Optional.ofNullable(clientsByGroup.get(group))
@@ -430,8 +435,8 @@ public final class WalWriter {
         @Override
         public void unreadable(long group, boolean isOverdue) {
             Optional.ofNullable(clientsByGroup.get(group)).ifPresent(WalClient::unreadable);
-            if (isOverdue) {
-                overdue.accept(group);
+            if (isOverdue && wal.oldestHolders().containsKey(group) && unreadable.add(group)) {
+                LOGGER.log(Level.ERROR, UNREADABLE + " group=" + group);
             }
         }
     }
