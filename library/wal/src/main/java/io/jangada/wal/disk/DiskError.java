@@ -3,9 +3,11 @@ package io.jangada.wal.disk;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -27,15 +29,32 @@ public enum DiskError {
         return this == ENOSPC || this == EDQUOT;
     }
 
-    /** The exception that {@link FileDisk} throws for this error. */
+    /** The exception that {@link FileDisk} throws for this error. The JDK has special types only for calls that take a path. */
     IOException exception(DiskCall call, Path path) {
+        if (isNoRoom()) {
+            return new DiskFullException(call + " of " + path + ": the disk is full: " + name());
+        }
+        boolean isOfOpenFile = switch (call) {
+            case SIZE, READ, WRITE, PREALLOCATE, FORCE, CLOSE -> true;
+            case SYNC_DIRECTORY -> this == EIO;
+            case LOCK -> this == ENOLCK || this == EDEADLK;
+            case CREATE_DIRECTORIES, LIST, EXISTS, CREATE, OPEN, RENAME, DELETE -> false;
+        };
+        return isOfOpenFile
+                ? new IOException(call + " of " + path + ": " + name())
+                : ofPath(call, path.toString());
+    }
+
+    private FileSystemException ofPath(DiskCall call, String path) {
+        if (call == DiskCall.LIST && this == ENOTDIR) {
+            return new NotDirectoryException(path);
+        }
         return switch (this) {
-            case ENOSPC, EDQUOT ->
-                new DiskFullException(call + " of " + path + ": the disk is full: " + name());
-            case EACCES -> new AccessDeniedException(path.toString());
-            case EEXIST -> new FileAlreadyExistsException(path.toString());
-            case ENOENT -> new NoSuchFileException(path.toString());
-            default -> new FileSystemException(path.toString(), null, call + ": " + name());
+            case EACCES -> new AccessDeniedException(path);
+            case EEXIST -> new FileAlreadyExistsException(path);
+            case ENOENT -> new NoSuchFileException(path);
+            case EXDEV -> new AtomicMoveNotSupportedException(path, null, name());
+            default -> new FileSystemException(path, null, call + ": " + name());
         };
     }
 }

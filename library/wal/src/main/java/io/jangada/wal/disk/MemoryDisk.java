@@ -2,6 +2,7 @@
 package io.jangada.wal.disk;
 
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,8 @@ import java.util.Set;
  * <p>A write within one sector of 512 bytes is atomic. Changes of names keep their order: a crash
  * undoes the latest ones that {@link #syncDirectory} did not confirm. After a failed force, the
  * changed sectors stay readable, but no later force makes them durable, as on Linux.
+ *
+ * <p>A call fails with the same type of exception as on a {@link FileDisk}. But you need not create a directory before its files.
  *
  * <p>Thread-safe: every method holds the disk's monitor, because the loops of a member may have
  * their own threads in a test.
@@ -264,6 +267,8 @@ public final class MemoryDisk implements Disk {
             if (names.exists(path)) {
                 names.delete(path);
                 machine.countOperation();
+            } else if (names.hasFilesBelow(path)) {
+                throw new DirectoryNotEmptyException(path.toString());
             }
         });
     }

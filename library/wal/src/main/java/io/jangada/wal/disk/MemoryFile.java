@@ -5,6 +5,7 @@ import static io.jangada.wal.disk.MemoryDisk.SECTOR_BYTES;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -151,7 +152,7 @@ final class MemoryFile implements DiskFile {
     private void checkOpen() throws IOException {
         machine.checkUp();
         if (closed || openedIn != machine.run()) {
-            throw new IOException("closed: " + path);
+            throw new ClosedChannelException();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.wal.disk;
 
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,8 @@ final class MemoryNames {
         return node;
     }
 
-    List<String> list(Path directory) {
+    List<String> list(Path directory) throws NotDirectoryException {
+        refuseFile(directory);
         List<String> found = new ArrayList<>();
         for (Path path : names.keySet()) {
             if (directory.equals(path.getParent())) {
@@ -51,11 +53,24 @@ final class MemoryNames {
         return List.copyOf(found);
     }
 
-    List<String> listDirectories(Path directory) {
+    List<String> listDirectories(Path directory) throws NotDirectoryException {
+        refuseFile(directory);
         int depth = directory.getNameCount();
         return names.keySet().stream()
                 .filter(path -> path.getNameCount() > depth + 1 && path.startsWith(directory))
                 .map(path -> path.getName(depth).toString()).distinct().sorted().toList();
+    }
+
+    private void refuseFile(Path directory) throws NotDirectoryException {
+        if (exists(directory)) {
+            throw new NotDirectoryException(directory.toString());
+        }
+    }
+
+    boolean hasFilesBelow(Path directory) {
+        return names.tailMap(directory, false).keySet().stream()
+                .takeWhile(path -> path.toString().startsWith(directory.toString()))
+                .anyMatch(path -> path.startsWith(directory));
     }
 
     long usedBytes() {
