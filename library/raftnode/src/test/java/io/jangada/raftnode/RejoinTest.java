@@ -777,15 +777,14 @@ class RejoinTest {
         awaitVoteAtOnce(cluster, down);
     }
 
-    /** The calls fail as with a damaged inode, but only once. */
     @Test
-    void aSegmentThatCannotBeExaminedForAMomentIsNotDamaged() throws IOException {
+    void aSegmentThatIsMissingForAMomentIsNotDamaged() throws IOException {
         Cluster cluster = cluster();
         long down = follower(cluster);
         cluster.crash(down);
-        Set<DiskCall> failing = EnumSet.of(DiskCall.OPEN, DiskCall.EXISTS);
+        Set<DiskCall> failing = EnumSet.of(DiskCall.OPEN);
         cluster.disk(down).faults((call, path) -> path.equals(SEGMENT) && failing.remove(call)
-                ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
+                ? Optional.of(new DiskFault(DiskError.ENOENT, DiskFault.Done.NOTHING))
                 : Optional.empty());
         cluster.start(down, GroupStart.NEW);
         assertThat(failing).isEmpty();

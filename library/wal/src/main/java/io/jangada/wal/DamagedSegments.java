@@ -18,40 +18,25 @@ final class DamagedSegments {
         DirectoryLock lock = disk.lock(directory);
         try {
             List<String> names = disk.list(directory);
-            String first = SegmentHeader.fileName(SegmentRange.said(names).first());
-            for (String name : names) {
-                if (name.endsWith(SegmentHeader.SUFFIX + DAMAGED_SUFFIX)
-                        && name.compareTo(first) < 0) {
-                    disk.delete(directory.resolve(name));
-                }
-            }
-            int count = 0;
-            for (long sequence : SegmentHeader.sequences(names)) {
-                count += isSetAside(disk, directory.resolve(SegmentHeader.fileName(sequence)))
-                        ? 1
-                        : 0;
+            List<Long> sequences = SegmentHeader.sequences(names);
+            for (long sequence : sequences) {
+                String name = SegmentHeader.fileName(sequence);
+                disk.rename(directory.resolve(name), directory.resolve(freeName(name, names)));
             }
             disk.syncDirectory(directory);
             SegmentRange.beginAfter(disk, directory, SegmentRange.of(names).last());
-            return count;
+            return sequences.size();
         } finally {
             lock.close();
         }
     }
 
-    /**
-     * If the inode is damaged, the file keeps its name. This does no harm, because the segments of
-     * the next log have other names.
-     */
-    private static boolean isSetAside(Disk disk, Path segment) throws IOException {
-        try {
-            disk.rename(segment, segment.resolveSibling(segment.getFileName() + DAMAGED_SUFFIX));
-            return true;
-        } catch (IOException failed) {
-            if (LogReader.isThere(disk, segment)) {
-                throw failed;
-            }
-            return false;
+    /* A log that has lost its range begins with the numbers of an earlier one. */
+    private static String freeName(String segment, List<String> taken) {
+        String name = segment + DAMAGED_SUFFIX;
+        for (int number = 2; taken.contains(name); number++) {
+            name = segment + "." + number + DAMAGED_SUFFIX;
         }
+        return name;
     }
 }

@@ -155,7 +155,7 @@ final class LogReader implements Closeable {
 
     /**
      * Opens a segment that the log must have. If it is missing, or a link without a target, the log
-     * is damaged.
+     * is damaged. After any other error, the file may be intact.
      */
     private DiskFile open(Path segment) throws IOException {
         try {
@@ -164,24 +164,6 @@ final class LogReader implements Closeable {
             throw new WalCorruptException(segment, 0,
                     "the file is missing, but the log continues in it; if it is on an unmounted "
                             + "volume, mount that volume");
-        } catch (IOException failed) {
-            if (isThere(disk, segment)) {
-                throw failed; // The file may be intact.
-            }
-            throw new WalCorruptException(segment, 0,
-                    "the file cannot even be examined: " + failed.getMessage());
-        }
-    }
-
-    /**
-     * Whether the directory has a name for {@code segment}. Even if the inode is damaged, and so
-     * cannot be examined, the name exists.
-     */
-    static boolean isThere(Disk disk, Path segment) {
-        try {
-            return disk.exists(segment);
-        } catch (IOException unknown) {
-            return false;
         }
     }
 

@@ -39,7 +39,7 @@ record SegmentRange(long first, long last) {
     }
 
     /** The range that {@code names} store. */
-    static SegmentRange said(List<String> names) {
+    private static SegmentRange said(List<String> names) {
         return find(names).orElse(UNKNOWN);
     }
 

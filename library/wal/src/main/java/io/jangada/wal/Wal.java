@@ -131,7 +131,7 @@ public final class Wal implements Closeable {
 
     /**
      * Renames the segments of a damaged log for later analysis: {@code .damaged} is appended to
-     * their names. Segments that were renamed earlier are deleted. The directory then has no log.
+     * their names. Segments that were renamed earlier stay. The directory then has no log.
      *
      * @return the number of renamed segments
      * @throws io.jangada.wal.disk.DirectoryLockedException if another process uses the

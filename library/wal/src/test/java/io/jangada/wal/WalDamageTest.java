@@ -16,6 +16,7 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
+import io.jangada.wal.disk.DiskFaults;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
 import io.jangada.wal.disk.MemoryDisk;
@@ -247,8 +248,12 @@ class WalDamageTest {
         recovery.wal().close();
         assertThat(content(disk, Path.of(segment(1) + ".damaged"))).isEqualTo(before);
         assertThat(Wal.setAside(disk, WalFixture.DIRECTORY)).isEqualTo(1);
-        assertThat(disk.list(WalFixture.DIRECTORY)).contains(segment(2).getFileName() + ".damaged")
-                .doesNotContain(segment(1).getFileName() + ".damaged");
+        assertThat(disk.list(WalFixture.DIRECTORY)).contains(segment(2).getFileName() + ".damaged");
+        disk.delete(WalFixture.DIRECTORY.resolve("0000000000000003-0000000000000002.segments"));
+        open(disk).wal().close();
+        assertThat(Wal.setAside(disk, WalFixture.DIRECTORY)).isEqualTo(1);
+        assertThat(disk.exists(Path.of(segment(1) + ".2.damaged"))).isTrue();
+        assertThat(content(disk, Path.of(segment(1) + ".damaged"))).isEqualTo(before);
     }
 
     /** Neither before the damage is known nor after: the next start goes on with what is left to do. */
@@ -325,23 +330,17 @@ class WalDamageTest {
                 .hasMessageContaining(segment(3).toString());
     }
 
-    /** The file system lists it and says nothing else about it: the next log has to do with that name in its directory. */
     @Test
-    void aSegmentWithADamagedInodeIsMissingAndStaysWhereItIs() throws IOException {
+    void aSegmentWhoseCallsAllFailIsNoDamage() throws IOException {
         MemoryDisk disk = threeSegments();
+        List<WalRecovery.Group> written = open(disk.copy()).groups();
         disk.faults((call, path) -> fault(path.equals(segment(3)), DiskError.EIO));
 
-        assertThatThrownBy(() -> open(disk)).isInstanceOf(WalCorruptException.class)
-                .hasMessageContaining(segment(3).toString());
-        assertThat(Wal.setAside(disk, WalFixture.DIRECTORY)).isEqualTo(2);
+        assertThatThrownBy(() -> open(disk)).isInstanceOf(IOException.class)
+                .isNotInstanceOf(WalException.class).hasMessageContaining(segment(3).toString());
 
-        for (boolean isNew : new boolean[]{true, false}) {
-            WalRecovery recovery = open(disk);
-            recovery.wal().close();
-            assertThat(recovery.isNew()).isEqualTo(isNew);
-        }
-        assertThat(disk.list(WalFixture.DIRECTORY)).contains(SegmentHeader.fileName(3),
-                SegmentHeader.fileName(4));
+        disk.faults(DiskFaults.NONE);
+        assertThat(open(disk).groups()).isEqualTo(written);
     }
 
     @Test

@@ -66,11 +66,18 @@ public final class AddressFile {
     /**
      * Whether this member was the only voter of a group whose file is in {@code directory}, when
      * that file was written last.
+     *
+     * @throws IOException if a file cannot be read
      */
     public static boolean anyOfOnlyVoter(Disk disk, Path directory) throws IOException {
-        return disk.list(directory).stream().filter(name -> name.endsWith(SUFFIX))
-                .anyMatch(name -> new AddressFile(disk, directory, directory.resolve(name))
-                        .isOfOnlyVoter());
+        for (String name : disk.list(directory)) {
+            var file = new AddressFile(disk, directory, directory.resolve(name));
+            if (name.endsWith(SUFFIX)
+                    && MemberAddresses.attachment(file.load()).equals(ONLY_VOTER)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Reads the addresses that were written last; empty if the file is missing or unreadable. */
@@ -85,15 +92,19 @@ public final class AddressFile {
 
     synchronized Bytes content() {
         try {
-            if (!disk.exists(path)) {
-                return Bytes.EMPTY;
-            }
-            try (DiskFile file = disk.open(path)) {
-                return read(file);
-            }
+            return load();
         } catch (IOException e) {
             LOGGER.log(Level.WARNING, "addresses not read: " + path, e);
             return Bytes.EMPTY;
+        }
+    }
+
+    private Bytes load() throws IOException {
+        if (!disk.exists(path)) {
+            return Bytes.EMPTY;
+        }
+        try (DiskFile file = disk.open(path)) {
+            return read(file);
         }
     }
 
