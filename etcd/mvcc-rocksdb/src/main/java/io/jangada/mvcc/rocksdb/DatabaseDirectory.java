@@ -7,6 +7,7 @@ import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -105,12 +106,13 @@ final class DatabaseDirectory {
 
     /* Whether there is no database yet. There may be files of an interrupted creation. */
     private boolean isNew() throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return true;
-        }
         List<String> names;
         try (Stream<Path> files = Files.list(directory)) {
             names = files.map(file -> String.valueOf(file.getFileName())).toList();
+        } catch (NoSuchFileException none) {
+            return true;
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
         }
         if (names.contains(CURRENT)) {
             return false;

@@ -27,6 +27,8 @@ record RocksFailures(Consumer<CorruptBackendException> corrupt) {
      */
     private static final Pattern NOT_KNOWN = Pattern
             .compile("unsupported|not supported|unknown tag");
+    /** RocksDB also uses the code for damage if it cannot examine a table. It then quotes each error in a line, with these words. */
+    private static final String IO_ERROR = "IO error";
 
     /** Creates the exception for the failed {@code action}. Reports it if it means damage. */
     BackendException failure(String action, RocksDBException failed) {
@@ -82,7 +84,8 @@ record RocksFailures(Consumer<CorruptBackendException> corrupt) {
         }
         String said = String.valueOf(status.getState());
         return switch (status.getCode()) {
-            case Corruption -> !NOT_KNOWN.matcher(said).find();
+            case Corruption -> !NOT_KNOWN.matcher(said).find() && said.lines()
+                    .noneMatch(line -> line.contains(IO_ERROR) && !line.contains(NOT_THERE));
             case IOError -> said.contains(NOT_THERE);
             default -> false;
         };

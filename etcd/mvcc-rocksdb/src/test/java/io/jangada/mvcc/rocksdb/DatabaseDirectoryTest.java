@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
@@ -61,6 +64,22 @@ final class DatabaseDirectoryTest {
             assertThatThrownBy(() -> open(directory)).isInstanceOf(CorruptBackendException.class);
         }
         assertThat(files(directory)).isEqualTo(before);
+    }
+
+    /** A link to itself makes each call for the file fail, with ELOOP. */
+    @ParameterizedTest
+    @ValueSource(strings = {".sst", "CURRENT", "MANIFEST"})
+    void anErrorOfTheDiskIsNoDamage(String name) throws IOException {
+        Path directory = written(Table.CURRENT);
+        Path file = Path.of(files(directory).keySet().stream().filter(one -> one.contains(name))
+                .findFirst().orElseThrow());
+        Path intact = Files.move(file, folder.resolve("intact"));
+        Files.createSymbolicLink(file, file);
+
+        assertThatThrownBy(() -> hasKey(directory)).isExactlyInstanceOf(BackendException.class);
+
+        Files.move(intact, file, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(hasKey(directory)).isTrue();
     }
 
     /** The META rows hold the data that the owner reads first, such as revisions and members. */
