@@ -31,14 +31,16 @@ import org.slf4j.Logger;
 public final class DirectoryMove {
     private static final Logger LOGGER = Loggers.named("DirectoryMove");
     private static final String UNFINISHED = ".copy";
+    private static final String SET_ASIDE = ".corrupt";
     private static final Disk DISK = new FileDisk();
 
     private DirectoryMove() {}
 
-    /** Like {@link #move}, but deletes a previous {@code to}. */
-    static void replace(Path from, Path to) throws IOException {
-        if (!isMoved(from, to)) {
-            delete(to);
+    /** Moves {@code from} to {@code NAME.corrupt}. If that has other data, it takes {@code NAME.2.corrupt}, and so on. */
+    static void setAside(Path from) throws IOException {
+        Path to = from.resolveSibling(name(from) + SET_ASIDE);
+        for (int number = 2; DISK.exists(to) && !isMoved(from, to); number++) {
+            to = from.resolveSibling(name(from) + "." + number + SET_ASIDE);
         }
         move(from, to);
     }

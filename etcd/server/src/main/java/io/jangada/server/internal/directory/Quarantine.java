@@ -5,7 +5,6 @@ import io.jangada.server.internal.Loggers;
 import io.jangada.wal.Wal;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +130,7 @@ public final class Quarantine {
         } else if (step == Step.LEFT || step == Step.DIFFERS) {
             setAside("db");
             setAside("snap");
-            int segments = Files.isDirectory(walDirectory)
+            int segments = new FileDisk().exists(walDirectory)
                     ? Wal.setAside(new FileDisk(), walDirectory)
                     : 0;
             LOGGER.warn("state and log are set aside, the other members will rebuild this one"
@@ -150,7 +149,7 @@ public final class Quarantine {
 
     private void setAside(String name) throws IOException {
         if (new FileDisk().exists(directory.resolve(name))) {
-            DirectoryMove.replace(directory.resolve(name), directory.resolve(name + ".corrupt"));
+            DirectoryMove.setAside(directory.resolve(name));
         }
     }
 

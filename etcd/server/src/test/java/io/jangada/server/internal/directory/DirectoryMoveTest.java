@@ -34,21 +34,22 @@ final class DirectoryMoveTest {
     }
 
     @Test
-    void replaceDeletesTheOldTarget() throws IOException {
-        DirectoryMove.replace(from, to);
+    void dataThatWasSetAsideEarlierStays() throws IOException {
+        DirectoryMove.setAside(from);
         assertThat(from).doesNotExist();
-        assertThat(to.resolve("deeper").resolve("file")).hasContent("new");
-        assertThat(to.resolve("left")).doesNotExist();
+        assertThat(to.resolve("deeper").resolve("file")).hasContent("old");
+        assertThat(to.resolve("left")).hasContent("of before");
+        assertThat(folder.resolve("db.2.corrupt/deeper/file")).hasContent("new");
     }
 
     /** The directory may be a mount point, or belong to a lower layer of an overlay. */
     @Test
     void directoryThatCannotBeRenamedIsCopiedAndEmptiedWhateverFails(@TempDir Path work)
             throws Exception {
-        new FileFaults(new Replacement(), work).interruptEachCall();
+        new FileFaults(new SettingAside(), work).interruptEachCall();
     }
 
-    private record Replacement() implements FileFaults.Job {
+    private record SettingAside() implements FileFaults.Job {
         @Override
         public void prepare(Path folder) throws IOException {
             fill(folder.resolve("disk/db"), "new");
@@ -58,14 +59,15 @@ final class DirectoryMoveTest {
 
         @Override
         public void run(Path folder) throws IOException {
-            DirectoryMove.replace(folder.resolve("disk/db"), folder.resolve("disk/db.corrupt"));
+            DirectoryMove.setAside(folder.resolve("disk/db"));
         }
 
         @Override
         public void check(Path folder) {
             assertThat(folder.resolve("disk/db")).isEmptyDirectory();
-            assertThat(folder.resolve("disk/db.corrupt/deeper/file")).hasContent("new");
-            assertThat(folder.resolve("disk/db.corrupt/other")).hasContent("too");
+            assertThat(folder.resolve("disk/db.2.corrupt/deeper/file")).hasContent("new");
+            assertThat(folder.resolve("disk/db.2.corrupt/other")).hasContent("too");
+            assertThat(folder.resolve("disk/db.corrupt/deeper/file")).hasContent("old");
             assertThat(folder.resolve("disk")).isDirectoryNotContaining("glob:**.copy");
         }
 
@@ -90,7 +92,7 @@ final class DirectoryMoveTest {
                         merged.toString()),
                 "needs the right to mount a file system");
         try {
-            DirectoryMove.replace(merged.resolve("db"), merged.resolve("db.corrupt"));
+            DirectoryMove.setAside(merged.resolve("db"));
             assertThat(merged.resolve("db.corrupt").resolve("deeper").resolve("file"))
                     .hasContent("lower");
             assertThat(merged.resolve("db")).isEmptyDirectory();
