@@ -3,10 +3,14 @@ package io.jangada.raftnode.log;
 
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.StorageAppend;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Node;
+import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
+import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
@@ -56,6 +60,8 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     private final QuietTimer quietTimer;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     private boolean restoring;
+    /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupRecovery} has left out. */
+    private boolean keepsUnusedLog;
     /** The number of submitted appends that are not done. */
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
@@ -88,6 +94,7 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         quietTimer = new QuietTimer(loop, storage, compaction::compact, this::trim);
         storage.appliedTo(applier.index());
         durableStateIndex = applier.index();
+        keepsUnusedLog = writer.stored(group.id()).mark().index() > storage.lastIndex();
         moveFirstIndex();
     }
 
@@ -167,6 +174,9 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
             snapshotIndex = append.snapshot().index();
             snapshots.accepted(append.snapshot().id());
         }
+        if (keepsUnusedLog && !(append.entries().isEmpty() && append.snapshot().isEmpty())) {
+            replaceUnusedLog();
+        }
         openCount++;
         HardState before = storage.initialState().hardState();
         if (openCount == 1 && !WalWriter.needsForce(append, before)) {
@@ -174,6 +184,18 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
             finish(append);
         } else {
             writer.submit(this, append);
+        }
+    }
+
+    /* A leader sends its log, which has all committed entries (Raft thesis 3.6.1). */
+    private void replaceUnusedLog() {
+        keepsUnusedLog = false;
+        long index = storage.lastIndex();
+        try {
+            writer.reset(this, new SnapshotMark(new EntryId(storage.term(index), index),
+                    storage.initialState().confState()));
+        } catch (CompactedException | UnavailableException impossible) {
+            throw new InvariantViolation("the log has no term at index " + index);
         }
     }
 

@@ -261,6 +261,9 @@ public final class GroupRecovery {
      * entries, and its peers must send them. If the state machine has no state of a new group, the
      * group begins again on this member.
      *
+     * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
+     * {@link GroupLog} gets a leader's.
+     *
      * @param flaw the problem
      * @throws IOException if the group has no other member
      */
@@ -272,10 +275,12 @@ public final class GroupRecovery {
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one");
         host.losses().add(config.group());
-        if (held.index() > 0) {
+        if (held.index() > lastIndex) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
+        } else if (held.index() > 0) {
+            moveTo(true, new SnapshotMark(held.last(), held.confState()));
         } else {
-            rewrite(true,
+            moveTo(true,
                     config.start() == GroupStart.NEW && Generations.range(hardState.term()) == 0
                             ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
                             : SnapshotMark.NONE);

@@ -81,8 +81,8 @@ final class FileSets {
     }
 
     /**
-     * If the state machine is behind the log's beginning, restores the set that the log begins with. Then deletes all sets. Returns the
-     * state machine's position.
+     * If the state machine is behind the log's beginning, restores the set that the log begins with. Then deletes all sets, unless
+     * that has failed. Returns the state machine's position.
      *
      * @param mark the entry after which the log begins
      */
@@ -93,6 +93,8 @@ final class FileSets {
                 : Optional.empty();
         if (needed.isPresent()) {
             needed.get().restoreInto(machine);
+        } else if (held.index() < mark.index() && !disk.list(root).isEmpty()) {
+            return held; // A damaged set may be all that is left of the state.
         } else if (held.index() > 0 && !disk.list(root).isEmpty()) {
             // The process may have ended in a restore, with a new state that is not durable yet.
             try (StateSnapshot state = machine.snapshot()) {

@@ -63,6 +63,8 @@ public final class WalWriter {
 
     private record MarkJob(WalClient client, SnapshotMark mark) implements ClientJob {}
 
+    private record ResetJob(WalClient client, SnapshotMark mark) implements ClientJob {}
+
     private record CommitJob(WalClient client, HardState hardState) implements ClientJob {}
 
     private record BeginJob(long group, SnapshotMark mark, HardState hardState) implements Job {}
@@ -224,6 +226,11 @@ public final class WalWriter {
         submit(new MarkJob(client, mark));
     }
 
+    /** Queues the removal of the group's entries. Its log then begins after {@code mark}. The term and the vote stay. */
+    public void reset(WalClient client, SnapshotMark mark) {
+        submit(new ResetJob(client, mark));
+    }
+
     /** Whether the log had a group when it was opened, or {@link #writeNow} has written one since. Any thread. */
     public boolean hasGroups() {
         return hasGroups;
@@ -371,6 +378,15 @@ public final class WalWriter {
                 wal.mark(client.group(), mark);
                 forceNeeded = true;
             }
+            case ResetJob(WalClient client, SnapshotMark mark) -> {
+                force(); // A newer term may be in the buffer.
+                HardState last = stored(client.group()).hardState();
+                wal.reset(client.group());
+                wal.mark(client.group(), mark);
+                wal.append(client.group(), new HardState(last.term(), last.vote(), mark.index()),
+                        List.of());
+                forceNeeded = true;
+            }
             case CommitJob(WalClient client, HardState hardState) -> {
                 wal.append(client.group(), hardState, List.of());
                 HardState ignored = remember(client, hardState);
@@ -404,6 +420,7 @@ public final class WalWriter {
                     written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
                 }
                 case MarkJob ignored -> hasMark = true;
+                case ResetJob ignored -> hasMark = true;
                 case BeginJob ignored -> {
                 }
                 case CommitJob ignored -> {
