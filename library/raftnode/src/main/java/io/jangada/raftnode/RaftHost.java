@@ -134,8 +134,9 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * The groups that run here or have a log here, in the order of their numbers. A member that joins has a log once its first snapshot has
-     * arrived. Blocks while it reads the disk.
+     * arrived. A group whose damaged log an earlier release has dropped is listed too. Blocks while it reads the disk.
      *
+     * @throws java.io.UncheckedIOException if the disk fails
      * @throws IllegalStateException if the host is closed
      */
     public List<HostedGroup> groups() {

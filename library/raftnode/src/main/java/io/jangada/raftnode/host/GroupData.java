@@ -41,6 +41,10 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         return writer.stored(group);
     }
 
+    Remains remains() {
+        return new Remains(snapshots);
+    }
+
     /** Makes the last writes of a stopped group durable. Otherwise they would follow those of its next start. */
     void release(long group) throws IOException {
         onWalLoop(group, () -> {
@@ -67,7 +71,9 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
 
     /** Lets a member that gave up its data join again. It has lost what it acknowledged, and must have recorded that before. */
     void revive(long group) throws IOException {
-        snapshots.deleteAll(group);
+        if (!remains().isDropped(stored(group))) {
+            snapshots.deleteAll(group); // Left by an interrupted creation.
+        }
         replaceLog(group, Tombstone.NONE);
     }
 
@@ -75,12 +81,12 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         Tombstone before = Tombstone.of(stored(group));
         members.discarded(group);
         replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before);
-        snapshots.deleteAll(group);
+        remains().delete(group);
     }
 
     void destroy(long group) throws IOException {
         replaceLog(group, Tombstone.DESTROYING);
-        snapshots.deleteAll(group);
+        remains().delete(group);
         sessionUse.apply(group).delete();
         members.destroyed(group);
         ledger.forget(group);

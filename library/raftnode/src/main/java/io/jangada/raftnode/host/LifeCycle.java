@@ -23,6 +23,7 @@ import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -94,8 +95,17 @@ public final class LifeCycle {
     public List<Listed> list() {
         data.checkOpen();
         return host.writer.stored().stream()
-                .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group()))
+                .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group())
+                        || isDropped(stored))
                 .map(this::describe).toList();
+    }
+
+    private boolean isDropped(StoredGroup stored) {
+        try {
+            return data.remains().isDropped(stored);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     private Listed describe(StoredGroup stored) {
@@ -104,6 +114,9 @@ public final class LifeCycle {
         Set<Long> ids = new TreeSet<>(node == null
                 ? host.storedMembers.read(group, stored.mark().confState())
                 : node.group().members());
+        if (ids.isEmpty()) { // A dropped log named the members, so any known host may be one.
+            ids.addAll(host.book().ids());
+        }
         ids.add(host.settings.memberId());
         return new Listed(group, Generations.of(stored.hardState().term()),
                 host.book().members(ids), groups.runs(group));
@@ -132,6 +145,9 @@ public final class LifeCycle {
             }
             settle(group);
             if (hasReached(stored, generation)) { // By the records that the log still buffered.
+                return false;
+            }
+            if (stored.lastIndex() == 0 && data.remains().showRunOf(stored, generation)) {
                 return false;
             }
             makeRoom(stored);

@@ -63,6 +63,13 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry
                     + " the old members out of the new group");
         }
         LogTail tail = head.tail().skipping(config, standIn);
+        long term = Generations.inFirstRange(tail.last().term());
+        // An interrupted attempt leaves a snapshot of this term. A group that has run from it has a higher one.
+        if (snapshots.store().newest(config.group())
+                .filter(file -> file.id().term() != term || file.id().index() < GAP_MIN)
+                .isPresent()) {
+            throw Remains.inTheWay(config.group());
+        }
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
         AppliedState unusedState = machine.recover();
@@ -77,8 +84,7 @@ record NewGroup(GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry
         }
         tail.applyTo(machine, config);
         SnapshotMark first = new SnapshotMark(
-                new EntryId(Generations.inFirstRange(tail.last().term()),
-                        tail.last().index() + random.nextLong(GAP_MIN, GAP_MAX)),
+                new EntryId(term, tail.last().index() + random.nextLong(GAP_MIN, GAP_MAX)),
                 ConfState.ofVoters(List.of(host.memberId())));
         snapshots.store().deleteBefore(config.group(), Long.MAX_VALUE); // Left by an interrupted attempt.
         try (StateSnapshot state = machine.snapshot()) {

@@ -72,6 +72,11 @@ public final class AddressBook {
         isOnlyVoter = file.isOfOnlyVoter();
     }
 
+    /** The IDs of all members in the book. */
+    public List<Long> ids() {
+        return List.copyOf(members.keySet());
+    }
+
     /** The member {@code id}; without addresses if the book has none. */
     public Member member(long id) {
         Addresses known = members.get(id);

@@ -1,0 +1,67 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.wal.SnapshotFile;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The files of groups that have no log on this host. They may be the last copy, so only the application gives them up. Immutable. The
+ * methods block.
+ *
+ * <p>An earlier release <em>dropped</em> a log that it could not read. It left the tombstone of a discarded group, the snapshots, and the
+ * readable entries in {@code damaged/GROUP-INDEX.entries}.
+ */
+record Remains(SnapshotDirectory snapshots) {
+    boolean isDropped(StoredGroup stored) throws IOException {
+        return Tombstone.of(stored) == Tombstone.DISCARDED
+                && (snapshots.store().hasBefore(stored.group(), Long.MAX_VALUE)
+                        || !savedEntries(stored.group()).isEmpty());
+    }
+
+    /**
+     * Whether a snapshot shows that {@code generation} or a later one has run here. An interrupted creation leaves only a first state.
+     *
+     * @throws IllegalArgumentException if an earlier generation has left data
+     */
+    boolean showRunOf(StoredGroup stored, int generation) throws IOException {
+        Optional<EntryId> reached = snapshots.store().newest(stored.group()).map(SnapshotFile::id)
+                .filter(Generations::isPastStart);
+        if (isDropped(stored)
+                || reached.filter(id -> Generations.of(id.term()) < generation).isPresent()) {
+            throw inTheWay(stored.group());
+        }
+        return reached.isPresent();
+    }
+
+    static IllegalArgumentException inTheWay(long group) {
+        return new IllegalArgumentException("this host has no log of group " + group
+                + ", but other files of it, which may be the last copy: use another group number,"
+                + " or copy the host's directory and then destroy the group");
+    }
+
+    /** Deletes the snapshots and the saved entries of {@code group}, durably. */
+    void delete(long group) throws IOException {
+        snapshots.deleteAll(group);
+        for (Path file : savedEntries(group)) {
+            snapshots.disk().delete(file);
+            snapshots.disk().syncDirectory(directory());
+        }
+    }
+
+    private List<Path> savedEntries(long group) throws IOException {
+        return snapshots.disk().list(directory()).stream()
+                .filter(name -> name.matches(group + "-\\d+\\.entries")).map(directory()::resolve)
+                .toList();
+    }
+
+    private Path directory() {
+        return snapshots.store().directory().resolveSibling("damaged");
+    }
+}
