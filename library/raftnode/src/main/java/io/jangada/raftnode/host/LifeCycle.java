@@ -24,6 +24,7 @@ import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -96,8 +97,17 @@ public final class LifeCycle {
     public List<Listed> list() {
         data.checkOpen();
         return host.writer.stored().stream()
-                .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group()))
+                .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group())
+                        || isDropped(stored))
                 .map(this::describe).toList();
+    }
+
+    private boolean isDropped(StoredGroup stored) {
+        try {
+            return data.remains().isDropped(stored);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     private Listed describe(StoredGroup stored) {
@@ -106,6 +116,9 @@ public final class LifeCycle {
         Set<Long> ids = new TreeSet<>(node == null
                 ? host.storedMembers.read(group, stored.mark().confState())
                 : node.group().members());
+        if (ids.isEmpty()) { // A dropped log named the members, so any known host may be one.
+            ids.addAll(host.book().ids());
+        }
         ids.add(host.settings.memberId());
         return new Listed(group, Generations.of(stored.hardState().term()),
                 host.book().members(ids), groups.runs(group));
@@ -134,6 +147,9 @@ public final class LifeCycle {
             }
             settle(group);
             if (hasReached(stored, generation)) { // By the records that the log still buffered.
+                return false;
+            }
+            if (stored.lastIndex() == 0 && data.remains().showRunOf(stored, generation)) {
                 return false;
             }
             makeRoom(stored);
@@ -334,34 +350,6 @@ public final class LifeCycle {
             data.destroy(group);
             return true;
         });
-    }
-
-    /**
-     * Drops the log of a group that does not run, if an entry cannot be read. No start could use that log, and it would keep all later
-     * segments of the other groups. The snapshots stay, and a file gets the readable entries. Blocks.
-     */
-    void dropDamagedLog(long group) {
-        try {
-            locked(group, () -> {
-                if (groups.runs(group)) {
-                    return false;
-                }
-                settle(group);
-                Path saved = host.settings.snapshotDirectory().resolveSibling("damaged")
-                        .resolve(group + "-" + data.stored(group).lastIndex() + ".entries");
-                if (new Salvage(host.settings.disk(), saved).maybeSave(data.stored(group))) {
-                    data.discardLog(group);
-                    LOGGER.log(Level.ERROR,
-                            "the log of a stopped group was damaged, and is dropped: the other members repair this one at its"
-                                    + " next start; if there are none, restore the group from an export group="
-                                    + group + " readable-entries=" + saved);
-                }
-                return true;
-            });
-        } catch (IOException | IllegalStateException busyOrClosed) { // The log asks again.
-            LOGGER.log(Level.WARNING, "the damaged log of a stopped group is not dropped yet group="
-                    + group + " reason=\"" + busyOrClosed.getMessage() + '"');
-        }
     }
 
     /** Makes {@code change} while no other call changes the data of {@code group}. Blocks. */
