@@ -108,8 +108,8 @@ public final class RaftHost implements AutoCloseable {
      * that {@code plan} names.</b> {@linkplain #stop Stop} the group before this call, and {@link #start} it afterwards with a new state
      * machine on the same storage. Then {@linkplain Membership#addVoter add} other members. Blocks until the decision is durable.
      *
-     * <p>Each old member stops with a {@link SupersededException} as soon as it reaches this one. Until then, a majority of old members can
-     * still acknowledge writes, which are lost too.
+     * <p>Each old member stops with a {@link SupersededException} as soon as it reaches a host that has heard of the recovery. Until then, a
+     * majority of old members can still acknowledge writes, which are lost too. Two recoveries that did not know of each other stop both groups.
      *
      * @param plan from {@link RaftNode#planRecovery} on this host
      * @throws IllegalArgumentException if the group runs, or has changed or started again since the plan
@@ -193,7 +193,8 @@ public final class RaftHost implements AutoCloseable {
      *
      * <p>A later start with {@link GroupStart#NEW} begins the next generation: an empty group that ignores the old one's members and
      * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.
-     * That also undoes a start with {@code NEW} that only this member has made.
+     * That also undoes a start with {@code NEW} that only this member has made. After a {@linkplain #recover recovery}, {@code NEW} joins too,
+     * and only {@link #create(GroupConfig, int)} begins the next generation.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed

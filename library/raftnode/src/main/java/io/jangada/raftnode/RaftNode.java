@@ -215,8 +215,11 @@ public final class RaftNode<R> {
      * Checks that the group has lost its majority, and says what {@link RaftHost#recover} would lose. It changes nothing. Start the group on
      * all survivors first. The check takes three election timeouts, the proposal timeout, and up to 3 s more.
      *
+     * <p>A member that a {@link SupersededException} has stopped gets a plan too, unless it reaches a member of a valid generation. That plan
+     * {@linkplain RecoveryPlan#abandonedGenerations gives up} the other recoveries.
+     *
      * @return completed by the group's loops. It fails with an {@link IllegalStateException} if the group still has a majority, if another
-     *     survivor should recover it, if this member has no state, or if the group stops
+     *     survivor should recover it, if this member has no state, or if the group stops for another reason
      */
     public CompletableFuture<RecoveryPlan> planRecovery() {
         return running.get().planRecovery().thenApply(RecoveryPlan::new);

@@ -4,6 +4,8 @@ package io.jangada.raftnode;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.host.RecoveryPlanner;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
+import java.util.List;
 import java.util.Set;
 
 /** What a survivor would keep and lose if it {@linkplain RaftHost#recover recovered} its group. Immutable. */
@@ -42,6 +44,14 @@ public final class RecoveryPlan {
     /** The {@linkplain HostedGroup#generation generation} of the group after the recovery. */
     public int generation() {
         return Generations.of(plan.first().term());
+    }
+
+    /**
+     * The generations of other recoveries that this one gives up, with all their writes. Empty unless a {@link SupersededException} has stopped
+     * this member.
+     */
+    public List<Integer> abandonedGenerations() {
+        return plan.abandoned().stream().map(Lineage.Recovery::generation).toList();
     }
 
     RecoveryPlanner.Plan plan() {

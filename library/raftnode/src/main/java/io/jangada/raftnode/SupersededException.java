@@ -1,9 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import java.util.List;
+
 /**
- * The reason why a group stops on a member that a {@linkplain RaftHost#recover recovery} has left out. It stops so at each start. Its data
- * stays, and {@link RaftNode#export} saves the writes that the recovery has lost.
+ * The reason why a group stops on a member that a {@linkplain RaftHost#recover recovery} has left out, or on all members after two rival
+ * recoveries. It stops so at each start. Its data stays: {@link RaftNode#export} and {@link RaftNode#planRecovery} still work.
  */
 public final class SupersededException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -11,7 +13,15 @@ public final class SupersededException extends RuntimeException {
     /** An exception for a member that has heard of the recovered {@code generation} of {@code group}. */
     public SupersededException(long group, int generation) {
         super("another member has recovered group " + group + " as generation " + generation
-                + ", without this one: export the group here if you need its last"
-                + " writes, destroy it, start it with GroupStart.JOIN and an empty state, and let the leader add this member");
+                + ", without this one, which may have the last copy of some writes. Export the group here. Once the recovered group serves,"
+                + " destroy the group here, start it with GroupStart.JOIN and an empty state, and let the leader add this member."
+                + " If the recovered group is lost for good, call planRecovery here instead");
+    }
+
+    /** An exception for a member that has heard of recoveries that did not know of each other, and have begun the generations {@code rivals}. */
+    public SupersededException(long group, List<Integer> rivals) {
+        super("rival recoveries have continued group " + group + " as the generations " + rivals
+                + ". Each may have acknowledged writes, so all members stop and keep their data. Export the group on each member. Then call"
+                + " planRecovery on a member of the generation that you want to keep, and recover the group there");
     }
 }

@@ -106,7 +106,9 @@ public final class Diagnosis implements GroupPart {
                             "the program has stopped the group")));
         }
         List<GroupProblem> problems = new ArrayList<>();
-        addMembership(status, problems);
+        voting.fence().explainWait(raft.last()).ifPresentOrElse(
+                why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
+                () -> addMembership(status, problems));
         if (voting.votingRight().state() == VotingRight.State.LOST_DATA) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     "the member has lost data, and waits for a leader to repair it"));

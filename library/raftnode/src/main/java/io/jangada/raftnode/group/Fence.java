@@ -2,15 +2,21 @@
 package io.jangada.raftnode.group;
 
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <li>One that has no entry yet moves on to a later range. It has lost its generation too, and has begun the first one again.
  * <li>One that has destroyed a generation without a campaign moves back. It had begun that generation by mistake.
  * </ul>
+ *
+ * <p>After a recovery in place, no member takes a message of a generation that the {@link Lineage} has ended. A member with entries of such
+ * a generation stops, and keeps them.
  *
  * <p>Two messages have no term. Beyond range 0, a forwarded proposal carries the range as an extra first entry, its <em>stamp</em>. A
  * forwarded read passes: it changes nothing, and its answer has a term.
@@ -39,6 +48,8 @@ public final class Fence {
     /* Written under the lock, read by any thread. */
     private volatile int range;
     private volatile boolean isSettled;
+    private volatile Lineage lineage = Lineage.NONE;
+    private volatile int rangeMin;
     private boolean mayGoBack;
     private boolean hasWarned;
 
@@ -53,6 +64,45 @@ public final class Fence {
         range = Generations.range(storedTerm);
         mayGoBack = group.status().term() < storedTerm;
         isSettled = group.status().membership().isKnown();
+    }
+
+    /** Takes the lineage from the host's record. Calls may overtake each other. */
+    public synchronized void follow(Lineage known) {
+        lineage = lineage.merge(known);
+        rangeMin = lineage.rangeMin();
+    }
+
+    /**
+     * Why a member whose log ends at {@code last} must stop. One without entries may run on, since it hears only a valid generation. But an
+     * only voter needs no messages to serve.
+     */
+    public Optional<SupersededException> verdict(EntryId last) {
+        if (Generations.range(last.term()) >= rangeMin || last.index() == 0
+                || (Generations.isEmptyStart(last)
+                        && !OnlyVoter.is(group.memberId(), group.status().confState()))) {
+            return Optional.empty();
+        }
+        Lineage known = lineage;
+        return Optional.of(known.hasRivals()
+                ? new SupersededException(group.id(),
+                        known.standing().stream().map(Lineage.Recovery::generation).toList())
+                : new SupersededException(group.id(), known.newest()));
+    }
+
+    /** Explains why a member whose log ends at {@code last} has begun no group, if a recovery is the reason. */
+    public Optional<String> explainWait(EntryId last) {
+        Lineage known = lineage;
+        if (group.config().start() != GroupStart.NEW || known.admits(last.term())) {
+            return Optional.empty();
+        }
+        return Optional.of("the group was recovered as " + known.standing()
+                + ", so GroupStart.NEW begins no other one. This member has no"
+                + " entries: "
+                + (last.index() == 0
+                        ? ""
+                        : "unless a leader repairs it, destroy the group here, start it again, and ")
+                + "let the leader add it. If you have destroyed the group on all hosts and want an empty one, stop it and call RaftHost.create with"
+                + " generation " + (known.newest() + 1));
     }
 
     /** Returns {@code message} as the peer must get it. */
@@ -74,6 +124,9 @@ public final class Fence {
                     ? new Message.Propose(proposed.from(), proposed.to(),
                             entries.subList(1, entries.size()))
                     : null;
+        }
+        if (message.term() != 0 && Generations.range(message.term()) < rangeMin) {
+            return null;
         }
         return message.term() == 0 || (isSettled && isOwn(message.term())) || maybeMoveOn(message)
                 ? message
@@ -109,8 +162,8 @@ public final class Fence {
                     "peer " + Long.toHexString(message.from()) + " has "
                             + Generations.describe(sent)
                             + " and this member has " + Generations.describe(range)
-                            + ", so they ignore each other: destroy the group where it is outdated,"
-                            + " and start it there with GroupStart.JOIN group=" + group.id());
+                            + ", so they ignore each other: where the group is outdated, export it,"
+                            + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }
         return sent == range;
     }

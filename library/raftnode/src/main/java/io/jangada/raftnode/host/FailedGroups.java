@@ -2,33 +2,18 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raftnode.GroupExport;
-import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.protocol.internal.Generations;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** Works on the data of groups that a failure has stopped, and that the application has not touched since. Thread-safe; never blocks. */
 record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
-    /** Stops {@code node} for good if {@code term} belongs to a recovery that has left it out. */
-    void maybeFence(RunningNode<?> node, long term) {
-        long group = node.group().id();
-        if (node.loop().isStopped() || !Generations.supersedes(term, node.status().last())) {
-            return;
-        }
-        node.loop().fail(new SupersededException(group, Generations.of(term)));
-        CompletableFuture<?> unusedEnd = atRest(node, () -> {
-            new RecoveryInPlace(host, data, data.stored(group)).fence(term);
-            return true;
-        }); // If this fails, the peers tell the next start again.
-    }
-
     CompletableFuture<GroupExport> export(RunningNode<?> node, ExportFile file) {
         return atRest(node, new FailedExport(host, node, file, data.closing())::write);
     }
 
     /** Runs {@code change} in the background, once a stopped {@code node} has ended its last task. It stays in the registry. */
-    private <T> CompletableFuture<T> atRest(RunningNode<?> node, LifeCycle.Change<T> change) {
+    <T> CompletableFuture<T> atRest(RunningNode<?> node, LifeCycle.Change<T> change) {
         long group = node.group().id();
         CompletableFuture<T> result = new GuardedFuture<>();
         Runnable work = () -> {

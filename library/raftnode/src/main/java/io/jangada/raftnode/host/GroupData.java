@@ -11,6 +11,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.generations.ValidGenerations;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.PromiseLedger;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
-        BooleanSupplier closing) {
+        ValidGenerations generations, BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);
@@ -110,6 +111,10 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     /* Without pre-votes, a member that has begun a generation alone raises its term for ever. If it returns, it recovers before it votes.
      * */
     private HardState promised(StoredGroup stored) {
+        long recovered = generations.of(stored.group()).newestTerm();
+        if (!stored.hardState().isEmpty() && stored.hardState().term() < recovered) {
+            return new HardState(recovered, 0, 0); // The generations before a recovery are over.
+        }
         EntryId first = stored.mark().id();
         boolean wasAlone = Generations.of(first.term()) > 0
                 && !Generations.isPastStart(new EntryId(first.term(), stored.lastIndex()))

@@ -11,11 +11,11 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateWriter;
-import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.wal.SnapshotMark;
@@ -73,6 +73,8 @@ public final class LifeCycle {
     /** Finds the stored groups. Called once, before the network starts. */
     void open(Wal wal) {
         for (StoredGroup group : wal.groups()) {
+            // Earlier releases kept a recovery only in the term.
+            host.generations.learn(group.group(), Lineage.ofTerm(group.hardState().term()));
             if (group.lastIndex() > 0) {
                 host.peers.expect(group.group());
             }
@@ -221,10 +223,6 @@ public final class LifeCycle {
                 (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
                 mayGoBack);
         groups.add(node);
-        if (inPlace(group).isSuperseded()) {
-            node.loop().fail(new SupersededException(group,
-                    Generations.of(data.stored(group).hardState().term())));
-        }
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
             CompletableFuture<?> unusedEnd = node.stop();
@@ -240,11 +238,12 @@ public final class LifeCycle {
         }
     }
 
-    /** Replaces a tombstone: a new group becomes the next generation, and any other member returns as one that has lost data. */
+    /** Replaces a tombstone: a new group becomes the next generation, unless it was recovered. Any other member returns as one that has lost data. */
     private void prepareLog(GroupConfig config) throws IOException {
         StoredGroup stored = data.stored(config.group());
         Tombstone tombstone = Tombstone.of(stored);
-        if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW) {
+        if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW
+                && !host.generations.of(config.group()).reaches(stored.hardState().term())) {
             EntryId first = Generations.emptyStart(Generations.of(stored.hardState().term()) + 1);
             host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
             data.begin(config, first, null);

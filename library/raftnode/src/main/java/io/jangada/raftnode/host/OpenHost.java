@@ -11,6 +11,7 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.generations.ValidGenerations;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.PeerRecovery;
@@ -104,6 +105,7 @@ public final class OpenHost {
     final Peers peers;
     final StoredMembers storedMembers;
     final FormerGroups formerGroups;
+    final ValidGenerations generations;
     final Heartbeats heartbeats;
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
@@ -120,7 +122,7 @@ public final class OpenHost {
     private final SlotFile record;
     private final LifeCycle lifeCycle;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Void> closed = new GuardedFuture<>();
+    final CompletableFuture<Void> closed = new GuardedFuture<>();
     /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
     private volatile boolean isClosingFiles;
 
@@ -159,6 +161,8 @@ public final class OpenHost {
         peers = new Peers(memberId, network, book, clock);
         storedMembers = new StoredMembers(peers, from.disk(), from.peersDirectory());
         formerGroups = new FormerGroups(memberId, from.disk(), from.peersDirectory(), fileWork);
+        generations = new ValidGenerations(from.disk(), from.walDirectory(), from.identity(),
+                fileWork, nodeLoop, group -> node(group).ifPresent(RunningNode::lineageChanged));
         heartbeats = new Heartbeats(peers, nodeLoop, suspendableClock, run.nonce(),
                 this::rowChanged);
         unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,
@@ -176,7 +180,7 @@ public final class OpenHost {
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
-                from::sessionUse, ledger, closing::get);
+                from::sessionUse, ledger, generations, closing::get);
         lifeCycle = new LifeCycle(this, data, wal.isNew() && run.number() > 1);
         failedGroups = new FailedGroups(this, data, lifeCycle);
     }

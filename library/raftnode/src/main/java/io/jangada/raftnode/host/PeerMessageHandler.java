@@ -8,8 +8,8 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Roster;
+import io.jangada.raftnode.generations.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
-import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -23,11 +23,14 @@ import java.util.function.Consumer;
 final class PeerMessageHandler implements NetworkListener {
     private final OpenHost host;
     private final RemovalNotices removals;
+    private final RecoveryNotices recoveries;
 
     PeerMessageHandler(OpenHost host) {
         this.host = host;
         removals = new RemovalNotices(host.peers, host.nodeLoop,
                 host.groups.view(RunningNode::voting));
+        recoveries = new RecoveryNotices(host.generations, host.peers,
+                host.memberFile.saved().run());
     }
 
     @Override
@@ -39,19 +42,10 @@ final class PeerMessageHandler implements NetworkListener {
         }
         Message message = node.voting().fence().incoming(sent);
         if (message == null) {
-            host.failedGroups.maybeFence(node, sent.term());
-            tellOfRecovery(Set.of(group), notice -> host.peers.send(sent.from(), notice));
+            recoveries.tell(Set.of(group), notice -> host.peers.send(sent.from(), notice));
             return false;
         }
         return !host.recovery.admits(node.voting(), message) || node.inbox().receive(message);
-    }
-
-    /* A peer that starts asks about its groups before it votes. So it hears of a recovery before it gets the answer. */
-    private void tellOfRecovery(Set<Long> groups, Consumer<PeerMessage> peer) {
-        groups.stream().sorted().flatMap(id -> group(id).stream()).map(RunningNode::group)
-                .filter(group -> Generations.isRecovered(group.status().term()))
-                .forEach(group -> peer
-                        .accept(new PeerMessage.Superseded(group.id(), group.status().term())));
     }
 
     @Override
@@ -68,7 +62,7 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.HostHeartbeat heartbeat -> host.heartbeats.receive(from, heartbeat);
             case PeerMessage.RecoveryAnswer answer -> host.introductions.receive(from, answer);
             case PeerMessage.ReportPage page -> {
-                tellOfRecovery(page.report().asks().named(), reply);
+                recoveries.tell(page.report().asks().named(), reply);
                 host.introductions.receive(from, page, reply);
             }
             case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
@@ -96,15 +90,17 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
                         group(asked.group()).map(RecoveryPlanner::logEnd).orElse(Bytes.EMPTY)));
-            case PeerMessage.Superseded notice -> host.node(notice.group())
-                    .ifPresent(node -> host.failedGroups.maybeFence(node, notice.term()));
+            case PeerMessage.Superseded notice -> recoveries.receive(notice, reply);
+            case PeerMessage.LineageKnown known -> recoveries.receive(from, known);
         }
     }
 
     /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */
     private void introduced(long from, PeerMessage.Introduction now, Consumer<PeerMessage> reply) {
         PeerMessage.Introduction before = host.peers.introduction(from);
-        tellOfRecovery(now.report().asks().named(), reply);
+        // A peer that starts asks about its groups before it votes. So it hears of a recovery before it gets the answer.
+        recoveries.tell(now.report().asks().named(), reply);
+        recoveries.introduced(from, now.report().run(), reply);
         host.introductions.receive(from, now, reply);
         if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
                 || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {

@@ -13,6 +13,7 @@ import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
@@ -22,28 +23,33 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Moves a group that has lost its majority into a new generation, on the survivor and on the old members (ADR 30). On each, one record of
- * the log decides it: a hard state with a term of the new generation, beside the entries of the old one. The survivor has voted for itself
- * there. The caller holds the group's lock, and the group does not run. The methods block.
+ * Moves a survivor into a new generation (ADR 30), in three durable steps:
+ *
+ * <ol>
+ * <li>The host's record ends the old generation. After a crash here, the survivor is fenced like any old member, and needs a new plan.
+ * <li>The log gets a term of the new generation beside the old entries, with the survivor's own vote.
+ * <li>The next start turns those entries into the first snapshot.
+ * </ol>
+ *
+ * <p>The caller holds the group's lock, and the group does not run. The methods block.
  */
 record RecoveryInPlace(OpenHost host, GroupData data, StoredGroup stored) {
 
     private static final Logger LOGGER = Loggers.named("RaftHost");
 
-    /** Whether the entries belong to a generation that a recovery has replaced. */
-    boolean isSuperseded() {
-        return Generations.supersedes(stored.hardState().term(),
-                new EntryId(stored.mark().id().term(), stored.lastIndex()));
-    }
-
     /** Gives the old generation up, and commits the survivor's whole log. */
     void decide(RecoveryPlanner.Plan plan) throws IOException {
         RunningNode<?> node = plan.node();
-        if (isSuperseded() || node.group().status().failure().isPresent()
+        if (!host.generations.of(stored.group()).equals(plan.known())
+                || (node.group().status().failure().isPresent() && !node.isFenced())
                 || !node.status().last().equals(plan.last())
                 || stored.lastIndex() != plan.last().index()) {
             throw outdated(stored.group());
         }
+        var recovery = new Lineage.Recovery(Generations.of(plan.first().term()), data.memberId(),
+                host.settings.random().nextLong());
+        host.generations.decide(stored.group(),
+                plan.known().merge(Lineage.ofTerm(plan.last().term())).replacedBy(recovery));
         data.writeNow(stored.group(), false, stored.mark(),
                 new HardState(plan.first().term(), data.memberId(), stored.lastIndex()));
         LOGGER.log(Level.WARNING, "this member recovers a group alone: " + plan);
@@ -54,17 +60,11 @@ record RecoveryInPlace(OpenHost host, GroupData data, StoredGroup stored) {
                 + " has changed on this host since the plan was made, or the plan is another host's: start the group, and plan again if it still has no majority");
     }
 
-    /** Keeps an old member from running its generation again. */
-    void fence(long term) throws IOException {
-        if (!isSuperseded()) {
-            data.writeNow(stored.group(), false, stored.mark(),
-                    new HardState(term, 0, stored.hardState().commit()));
-        }
-    }
-
     /** On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash. */
     void maybeFinish(GroupConfig config, StateMachine<?> machine) throws IOException {
-        if (!isSuperseded() || stored.hardState().vote() != data.memberId()) {
+        EntryId end = new EntryId(stored.mark().id().term(), stored.lastIndex());
+        if (!Generations.supersedes(stored.hardState().term(), end)
+                || stored.hardState().vote() != data.memberId()) {
             return;
         }
         long group = stored.group();

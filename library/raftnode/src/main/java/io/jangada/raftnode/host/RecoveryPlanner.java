@@ -2,6 +2,7 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
@@ -12,33 +13,55 @@ import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds out whether a group has lost its majority, and whether this member is the best survivor (ADR 30). It changes nothing. Thread-safe. */
+/**
+ * Finds out whether a group has lost its majority, and whether this member is the best survivor (ADR 30). A fenced member gets a plan too,
+ * unless it reaches a member of a valid generation. So the operator can choose among rivals, or replace a recovery whose members are lost.
+ * The planner changes nothing. Thread-safe.
+ */
 public final class RecoveryPlanner {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
     /** A member that has just started needs some time to find its peers, and to elect a leader with them. */
     private static final int WAIT_ELECTION_TIMEOUTS = 3;
+    private static final long PAGE_BYTES = 1 << 20;
 
     /**
      * See {@code RecoveryPlan}.
      *
      * @param terms by index, where each term begins after {@code commit}
      * @param first the entry after which the new log begins
+     * @param known the recoveries that this one replaces
      */
     public record Plan(RunningNode<?> node, EntryId last, long commit,
-            NavigableMap<Long, Long> terms, Set<Long> missing, EntryId first) {
+            NavigableMap<Long, Long> terms, Set<Long> missing, EntryId first, Lineage known) {
+        /** The other recoveries, whose writes the group loses. */
+        public List<Lineage.Recovery> abandoned() {
+            return known.admits(last.term())
+                    ? List.of()
+                    : known.standing().stream()
+                            .filter(other -> Generations
+                                    .range(Generations.recoveredStart(other.generation())
+                                            .term()) != Generations.range(last.term()))
+                            .toList();
+        }
+
         public boolean keeps(EntryId applied) {
             Map.Entry<Long, Long> term = terms.floorEntry(applied.index());
             return term == null
@@ -51,11 +74,16 @@ public final class RecoveryPlanner {
             return "group " + node.group().id() + " keeps all writes up to index " + commit
                     + ", and " + (last.index() - commit) + " more entries up to " + last
                     + "; it loses all other writes that the members "
-                    + missing.stream().map(Long::toHexString).toList() + " may have acknowledged";
+                    + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
+                    + (abandoned().isEmpty() ? "" : ", and all writes of " + abandoned());
         }
     }
 
+    /** The last entries of the peers that have answered, and the recoveries that this host knew when it asked. */
+    private record Survey(Map<Long, EntryId> ends, Lineage known) {}
+
     private final RunningNode<?> node;
+    private final OpenHost host;
     private final Group group;
     private final PeerHealth health;
     private final CompletableFuture<Plan> result = new GuardedFuture<>();
@@ -63,21 +91,28 @@ public final class RecoveryPlanner {
     RecoveryPlanner(RunningNode<?> node, PeerHealth health) {
         this.node = node;
         this.health = health;
+        host = node.host();
         group = node.group();
     }
 
     /** The answer of a peer's {@code node} to {@link PeerMessage.LogEndWanted}. */
     static Bytes logEnd(RunningNode<?> node) {
-        return node.loop().isStopped()
+        return node.loop().isStopped() && (!node.isFenced() || node.group().status().isRemoved())
                 ? Bytes.EMPTY
                 : new FieldWriter().entryId(node.status().last()).toBytes();
     }
 
     /** @param ended completes when the group has stopped, and its loops drop all tasks */
     CompletableFuture<Plan> plan(CompletableFuture<Void> ended) {
-        CompletableFuture<?> unusedStop = ended.thenRun(() -> refuse("the group has stopped here"
-                + group.status().failure().map(cause -> ": " + cause).orElse("")));
-        node.loop().schedule(this::tryToRead, WAIT_ELECTION_TIMEOUTS
+        CompletableFuture<?> unusedStop = ended.thenRun(() -> {
+            if (node.isFenced()) {
+                CompletableFuture<?> unusedClose = host.closed
+                        .thenRun(() -> refuse("the host is closed"));
+            } else {
+                refuseAsStopped();
+            }
+        });
+        host.nodeLoop.schedule(this::tryToRead, WAIT_ELECTION_TIMEOUTS
                 * group.config().tick().toNanos() * group.config().electionTimeoutTicks());
         return result;
     }
@@ -86,70 +121,129 @@ public final class RecoveryPlanner {
         CompletableFuture<?> unusedEnd = node.reads().readIndex().thenAccept(read -> {
             if (read instanceof ReadResult.Ready) {
                 refuse("the group has a leader with a majority: remove or replace its lost members instead");
-            } else {
-                askPeers();
+            } else if (!result.isDone()) {
+                node.loop().executeAlways(this::askPeers);
             }
         });
     }
 
     private void askPeers() {
+        Lineage known = host.generations.of(group.id());
+        Set<Long> asked = group.members();
+        if (!known.admits(node.status().last().term())) { // The valid generation may run on any host.
+            asked.addAll(host.peers.all());
+        }
+        asked.remove(group.memberId());
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
-        group.members().stream().filter(member -> member != group.memberId())
-                .forEach(peer -> answers.put(peer,
-                        node.host().questions.ask(peer,
-                                number -> new PeerMessage.LogEndWanted(number, group.id()),
-                                ANSWER_WITHIN)));
-        CompletableFuture<?> unusedEnd = CompletableFuture
-                .allOf(answers.values().toArray(CompletableFuture<?>[]::new)).thenRun(() -> {
-                    Map<Long, EntryId> ends = new TreeMap<>();
-                    answers.forEach((peer, answer) -> {
-                        if (answer.join() instanceof AskResult.Answered(Bytes end)
-                                && end.size() >= 2 * Long.BYTES) {
-                            ends.put(peer, new FieldReader(end).entryId());
-                        }
-                    });
-                    node.loop().executeAsleep(() -> decide(ends));
-                });
+        asked.forEach(peer -> answers.put(peer, host.questions.ask(peer,
+                number -> new PeerMessage.LogEndWanted(number, group.id()), ANSWER_WITHIN)));
+        failWith(CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(() -> decide(survey(answers, known)), host.nodeLoop::execute));
+    }
+
+    /* A fenced member of another generation is no survivor of this one. */
+    private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
+        int range = Generations.range(node.status().last().term());
+        Map<Long, EntryId> ends = new TreeMap<>();
+        answers.forEach((peer, answer) -> {
+            if (answer.join() instanceof AskResult.Answered(Bytes end)
+                    && end.size() >= 2 * Long.BYTES) {
+                ends.put(peer, new FieldReader(end).entryId());
+            }
+        });
+        ends.values().removeIf(end -> end.index() > 0 && Generations.range(end.term()) != range
+                && !known.admits(end.term()));
+        return new Survey(ends, known);
+    }
+
+    private void decide(Survey survey) {
+        if (node.loop().isStopped()) {
+            failWith(host.failedGroups.atRest(node, () -> {
+                decideAtRest(survey);
+                return true;
+            }));
+            return;
+        }
+        RaftStatus own = node.status();
+        boolean hasMajority = group.status().isMajority(voter -> voter == own.memberId()
+                ? own.votes()
+                : survey.ends().containsKey(voter) && health.counts(voter));
+        if (maybeRefuseOwn(own)) {
+            return;
+        }
+        if (hasMajority) {
+            refuse("a majority of the voters runs the group, and can elect a leader");
+        } else if (!maybeNameBetter(own, survey)) {
+            try {
+                accept(own, survey, group.members(), uncommittedTerms(own));
+            } catch (CompactedException | UnavailableException unstable) {
+                refuse("its log still waits for the disk");
+            }
+        }
+    }
+
+    /* A member that was fenced at its start has applied none of its log, so the disk may know newer members. */
+    private void decideAtRest(Survey survey) throws IOException {
+        RaftStatus own = node.status();
+        StoredGroup stored = host.writer.stored(group.id());
+        List<String> valid = survey.ends().entrySet().stream()
+                .filter(end -> survey.known().admits(end.getValue().term()))
+                .map(end -> Long.toHexString(end.getKey())).toList();
+        if (!node.isFenced()) {
+            refuseAsStopped();
+        } else if (!survey.known().equals(host.generations.of(group.id()))) {
+            refuse("it has just heard of another recovery: read its problem before you plan again");
+        } else if (!valid.isEmpty()) {
+            refuse("a recovery has replaced its generation, and the members " + valid
+                    + " run the new one");
+        } else if (stored.lastIndex() != own.last().index()) {
+            refuse("it has stopped before its last entries were durable: start the group, and plan again");
+        } else if (!maybeRefuseOwn(own) && !maybeNameBetter(own, survey)) {
+            accept(own, survey, host.storedMembers.read(group.id(), own.confState()),
+                    uncommittedTerms(own, stored));
+        }
+    }
+
+    private boolean maybeRefuseOwn(RaftStatus own) {
+        if (group.status().isRemoved()) {
+            refuse("the group has removed this member");
+        } else if (own.applied() == 0 || Generations.isEmptyStart(own.last())) {
+            refuse("this member has no state");
+        }
+        return result.isDone();
     }
 
     /* Among equal logs the lowest ID wins. So survivors that reach each other get one plan, even if the operator asks them all. */
-    private void decide(Map<Long, EntryId> ends) {
-        RaftStatus own = node.status();
+    private boolean maybeNameBetter(RaftStatus own, Survey survey) {
+        Map<Long, EntryId> ends = new TreeMap<>(survey.ends());
         ends.put(own.memberId(), own.last());
         long best = Collections
                 .max(ends.entrySet(),
                         Map.Entry.<Long, EntryId>comparingByValue()
                                 .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())))
                 .getKey();
-        if (group.status().isRemoved()) {
-            refuse("the group has removed this member");
-        } else if (own.applied() == 0 || Generations.isEmptyStart(own.last())) {
-            refuse("this member has no state");
-        } else if (group.status()
-                .isMajority(voter -> voter == own.memberId()
-                        ? own.votes()
-                        : ends.containsKey(voter) && health.counts(voter))) {
-            refuse("a majority of the voters runs the group, and can elect a leader");
-        } else if (best != own.memberId()) {
+        if (best != own.memberId()) {
             refuse("recover it on member " + Long.toHexString(best) + ", whose log ends at "
                     + ends.get(best) + "; this one ends at " + own.last());
-        } else {
-            accept(own, ends.keySet());
         }
+        return result.isDone();
     }
 
-    private void accept(RaftStatus own, Set<Long> survivors) {
-        Set<Long> missing = group.members();
-        int rank = List.copyOf(missing).indexOf(own.memberId());
-        missing.removeAll(survivors);
+    /* The generation rises by the survivor's position among the members, so that two survivors do not begin the same one. */
+    private void accept(RaftStatus own, Survey survey, Set<Long> members,
+            NavigableMap<Long, Long> terms) {
+        NavigableSet<Long> missing = new TreeSet<>(members);
+        int rank = missing.headSet(own.memberId()).size();
+        missing.remove(own.memberId());
+        missing.removeAll(survey.ends().keySet());
+        int before = Math.max(Generations.reachedBy(own.last()), survey.known().newest());
         try {
-            result.complete(new Plan(node, own.last(), own.commit(), uncommittedTerms(own),
+            result.complete(new Plan(node, own.last(), own.commit(),
+                    Collections.unmodifiableNavigableMap(terms),
                     Collections.unmodifiableSet(missing),
-                    Generations.recoveredStart(own.last(), rank)));
+                    Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
             refuse("the next " + noGenerationLeft.getMessage());
-        } catch (CompactedException | UnavailableException unstable) {
-            refuse("its log still waits for the disk");
         }
     }
 
@@ -157,12 +251,40 @@ public final class RecoveryPlanner {
             throws CompactedException, UnavailableException {
         NavigableMap<Long, Long> terms = new TreeMap<>();
         for (long index = own.commit() + 1; index <= own.last().index(); index++) {
-            long term = node.voting().storage().term(index);
-            if (terms.isEmpty() || terms.lastEntry().getValue() != term) {
-                terms.put(index, term);
-            }
+            addTerm(terms, new EntryId(node.voting().storage().term(index), index));
         }
-        return Collections.unmodifiableNavigableMap(terms);
+        return terms;
+    }
+
+    private static NavigableMap<Long, Long> uncommittedTerms(RaftStatus own, StoredGroup stored)
+            throws IOException {
+        NavigableMap<Long, Long> terms = new TreeMap<>();
+        long index = own.commit() + 1;
+        while (index <= own.last().index()) {
+            List<Entry> page = stored.read(index, PAGE_BYTES);
+            page.forEach(entry -> addTerm(terms, entry.id()));
+            index = page.getLast().index() + 1;
+        }
+        return terms;
+    }
+
+    private static void addTerm(NavigableMap<Long, Long> terms, EntryId next) {
+        if (terms.isEmpty() || terms.lastEntry().getValue() != next.term()) {
+            terms.put(next.index(), next.term());
+        }
+    }
+
+    private void failWith(CompletableFuture<?> step) {
+        CompletableFuture<?> unusedEnd = step.whenComplete((ignored, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private void refuseAsStopped() {
+        refuse("the group has stopped here"
+                + group.status().failure().map(cause -> ": " + cause).orElse(""));
     }
 
     private void refuse(String why) {

@@ -32,6 +32,7 @@ import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
@@ -263,10 +264,26 @@ public final class RunningNode<R> {
 
     /** Lets the group run. The host's registry must have it. */
     void start() {
+        lineageChanged();
         host.writer.serve(log);
         host.introductions.groupStarted(gossip);
         loop.execute(this::begin);
         isOpen = true;
+    }
+
+    /** Gives the {@link Fence} the host's record of this group. Any thread. */
+    void lineageChanged() {
+        voting.fence().follow(host.generations.of(group.id()));
+        maybeFence();
+    }
+
+    private void maybeFence() {
+        voting.fence().verdict(node.status().last()).ifPresent(loop::fail);
+    }
+
+    /** Whether the {@link Fence} has stopped the group. Any thread. */
+    boolean isFenced() {
+        return group.status().failure().filter(SupersededException.class::isInstance).isPresent();
     }
 
     private void begin() {
@@ -388,6 +405,7 @@ public final class RunningNode<R> {
         host.introductions.touch(group.id());
         sleep.sleepOrTick(host.memberFile.isQueued(group.id()),
                 group.isIdle() && parts.stream().allMatch(GroupPart::isIdle));
+        maybeFence(); // The first entries may have been under way when the lineage changed.
     }
 
     private void end(@Nullable Throwable failure) {

@@ -6,6 +6,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import java.util.Comparator;
 import java.util.function.LongPredicate;
 
@@ -103,7 +104,7 @@ public final class FirstElection {
             over = true;
         } else if (voters.isJoint() || !voters.voters().contains(member)) {
             return; // This member may still become a voter by entries in its log.
-        } else if (voters.voters().size() == 1) {
+        } else if (OnlyVoter.is(member, voters)) {
             if (core.follows()) {
                 // Otherwise it already campaigns, and its own vote is on its way to the disk.
                 core.campaign();

@@ -5,6 +5,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ public final class StoredMembers {
 
     /** Records the voters of {@code group}, and returns whether this member is the only one. */
     synchronized boolean voters(long group, ConfState confState) {
-        if (!confState.isJoint() && confState.voters().equals(List.of(peers.memberId()))) {
+        if (OnlyVoter.is(peers.memberId(), confState)) {
             onlyVoterIn.add(group);
             peers.book().onlyVoter(true);
             return true;

@@ -241,11 +241,14 @@ public final class LossCheck {
             return false;
         }
         /*
-         * A group's only voter continues in two cases. If the peer does not have the group, its record says nothing about that group. And
+         * A group's only voter continues in two cases. If the peer lacks the group, or has it from before a recovery, its record says nothing. And
          * if this member has recorded a lost run before, a peer that has left may know an even earlier run; no other voter could repair
          * this member again.
          */
-        if (!right.isAlone() || (shared.reports(group.id()) && file.saved().lostRuns.isEmpty())) {
+        boolean hasGroup = shared.reports(group.id()) && !Generations
+                .isRecoveredAfter(group.status().term(),
+                        shared.about(group.id()).durable().index());
+        if (!right.isAlone() || (hasGroup && file.saved().lostRuns.isEmpty())) {
             right.lost(
                     "peer %x knows run %s of this member, which the data directory, in run %s, does not remember"
                             .formatted(peer, run.number(), file.saved().run().number()));

@@ -9,6 +9,7 @@ import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -154,7 +155,7 @@ public final class VotingRight {
     /** Whether this member is the only voter, as far as it knows. */
     boolean isAlone() {
         ConfState conf = membership.get().confState();
-        return conf.voters().equals(List.of(start.member())) && !conf.isJoint() && knowsMembers();
+        return OnlyVoter.is(start.member(), conf) && knowsMembers();
     }
 
     /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */

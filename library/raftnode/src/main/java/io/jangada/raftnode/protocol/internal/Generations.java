@@ -43,15 +43,14 @@ public final class Generations {
         return start(2 * checked(generation) + 1);
     }
 
-    /**
-     * The entry before the first one of a group that a survivor recovers (ADR 30). Its terms are the upper half of their range.
-     *
-     * @param rank the survivor's position among the members, so that two survivors never begin the same generation
-     */
-    public static EntryId recoveredStart(EntryId last, int rank) {
-        // A group that has begun from an export may have the indexes of a later generation.
-        int before = (int) Math.max(of(last.term()), last.index() / (2 * RANGE_INDEXES));
-        EntryId start = stateStart(before + 1 + rank);
+    /** The generation of {@code id}. A group that has begun from an export may have the indexes of a later one than its terms tell. */
+    public static int reachedBy(EntryId id) {
+        return (int) Math.max(of(id.term()), id.index() / (2 * RANGE_INDEXES));
+    }
+
+    /** The entry before the first one of a group that a survivor recovers (ADR 30). Its terms are the upper half of their range. */
+    public static EntryId recoveredStart(int generation) {
+        EntryId start = stateStart(generation);
         return new EntryId(start.term() + RANGE_TERMS / 2, start.index());
     }
 
@@ -63,6 +62,11 @@ public final class Generations {
     public static boolean supersedes(long term, EntryId end) {
         return isRecovered(term) && range(term) > range(end.term()) && end.index() > 0
                 && !isEmptyStart(end);
+    }
+
+    /** Whether a recovery has begun the generation of {@code term}, and a log that reaches {@code index} has nothing of it. */
+    public static boolean isRecoveredAfter(long term, long index) {
+        return isRecovered(term) && index < recoveredStart(of(term)).index();
     }
 
     /** Whether a member in {@code term} has seen a campaign of its generation. Before that, it has promised nothing there. */

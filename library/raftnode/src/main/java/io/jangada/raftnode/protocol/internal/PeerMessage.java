@@ -5,6 +5,7 @@ import static io.jangada.raftnode.wire.internal.ProtocolVersion.V1;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V4;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V5;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
@@ -59,8 +60,9 @@ public sealed interface PeerMessage {
                         in -> new ChecksumWanted(in.int64(), in.int64(), in.int64(), in.int32())),
                 new Kind<>(21, V4, LogEndWanted.class,
                         in -> new LogEndWanted(in.int64(), in.int64())),
-                new Kind<>(22, V4, Superseded.class,
-                        in -> new Superseded(in.int64(), in.int64()))));
+                new Kind<>(22, V4, Superseded.class, Superseded::read),
+                new Kind<>(23, V5, LineageKnown.class,
+                        in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in)))));
 
         private Tags() {}
     }
@@ -463,11 +465,32 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** A survivor has recovered {@code group}, which now has {@code term}. A receiver with an earlier generation stops for good. */
-    record Superseded(long group, long term) implements PeerMessage {
+    /**
+     * A survivor has recovered {@code group}. The sender need not have that group.
+     *
+     * @param term a term of the highest recovered generation
+     * @param lineage all recoveries that the sender knows; before version 5, only the one that {@code term} tells
+     */
+    record Superseded(long group, long term, Lineage lineage) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
-            out.int64(group).int64(term);
+            lineage.write(out.int64(group).int64(term));
+        }
+
+        private static Superseded read(FieldReader in) {
+            long group = in.int64();
+            long term = in.int64();
+            return new Superseded(group, term,
+                    in.hasMore() ? Lineage.read(in) : Lineage.ofTerm(term));
+        }
+    }
+
+    /** The answer to {@link Superseded}: the sender's {@code run} now knows {@code lineage}. */
+    record LineageKnown(Run run, long group, Lineage lineage) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            run.write(out);
+            lineage.write(out.int64(group));
         }
     }
 }

@@ -12,6 +12,8 @@ public enum ProtocolVersion {
     V2,
     /** Release 11432c9b. */
     V3,
-    /** The release after 11432c9b. */
-    V4
+    /** Release 3589b6a5. */
+    V4,
+    /** The release after 3589b6a5. */
+    V5
 }
