@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.leadership.FirstElection;
+import io.jangada.raftnode.leadership.NextLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -159,7 +160,8 @@ class FirstElectionTest {
         GroupConfig config = GroupConfig
                 .builder(1, GroupStart.NEW, List.of(new Member(1, List.of())))
                 .electionTimeoutTicks(electionTimeoutTicks).earlyElection(early).build();
-        return new FirstElection(config, member, connected::contains, counts);
+        return new FirstElection(config, member, connected::contains,
+                NextLeader.precedence(config.group()), counts);
     }
 
     private static final class Counts implements FirstElection.Core {

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A state machine in memory that remembers all commands in order; the result is their count. */
 final class Journal implements StateMachine<Integer> {
@@ -22,7 +23,7 @@ final class Journal implements StateMachine<Integer> {
     private boolean keepsState;
     /** Runs while the next snapshot is written. */
     private Runnable meanwhile = () -> {};
-    private Runnable beforeBatch = () -> {};
+    private Consumer<List<Command>> beforeBatch = ignored -> {};
     private Step recovering = () -> {};
 
     /** An action that may fail with an I/O error. */
@@ -62,7 +63,12 @@ final class Journal implements StateMachine<Integer> {
 
     /** Runs {@code happens} while the next batch is applied. */
     void whenNextApplied(Runnable happens) {
-        beforeBatch = happens;
+        beforeBatch = batch -> happens.run();
+    }
+
+    /** Shows {@code reader} the next batch, before it is applied. */
+    void readNextBatch(Consumer<List<Command>> reader) {
+        beforeBatch = reader;
     }
 
     /** Runs {@code happens} when the host calls {@link #recover}. */
@@ -88,9 +94,9 @@ final class Journal implements StateMachine<Integer> {
 
     @Override
     public synchronized List<Integer> apply(List<Command> batch) {
-        Runnable happens = beforeBatch;
-        beforeBatch = () -> {};
-        happens.run();
+        Consumer<List<Command>> reader = beforeBatch;
+        beforeBatch = ignored -> {};
+        reader.accept(batch);
         batches++;
         List<Integer> results = new ArrayList<>();
         for (Command command : batch.subList(0, Math.min(batch.size(), commandsMax))) {

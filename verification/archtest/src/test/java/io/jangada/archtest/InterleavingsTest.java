@@ -184,7 +184,7 @@ class InterleavingsTest {
 
     private static ApplyLoop applyLoop(int threadCount) {
         return new ApplyPool(new InPlace(), 1, threadCount, () -> 1, failure -> {})
-                .newLoop(() -> false, failure -> {}, new ApplyLoop.HangListener() {});
+                .newLoop(() -> false, failure -> {});
     }
 
     private static GroupLoop groupLoop(Runnable stopping) {

@@ -55,6 +55,7 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
             proposer.beginAnswers();
             try {
                 for (int i = from; i < to; i++) {
+                    applyLoop.progressed();
                     answer(entries.get(i), results.get(i));
                 }
             } finally {

@@ -333,7 +333,7 @@ public final class EntryApplier<R> implements AppliedIndex {
      * Returns how many of them the state machine has applied.
      */
     private int applyFrom(int begin) {
-        CommandBatch batch = new CommandBatch(commands, begin);
+        CommandBatch batch = new CommandBatch(commands, begin, loop);
         timeline.applying(commands.getLast().index());
         List<R> results = apply(batch);
         int count = results.size();

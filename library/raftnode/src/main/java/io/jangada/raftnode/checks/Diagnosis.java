@@ -150,7 +150,7 @@ public final class Diagnosis implements GroupPart {
             problems.add(new Problem(GroupProblem.APPLY_HANGS,
                     "a call of the state machine does not return, after index " + raft.applied()
                             + "; the host has logged its stack"));
-        } else if (stalls.apply() && raft.applied() < raft.commit()) {
+        } else if (group.status().apply().lacksThread() && raft.applied() < raft.commit()) {
             problems.add(new Problem(GroupProblem.APPLY_BLOCKED,
                     "long calls of state machines hold all apply threads of the host"));
         }

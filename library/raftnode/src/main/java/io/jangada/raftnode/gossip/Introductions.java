@@ -61,7 +61,7 @@ public final class Introductions {
     private final PeerRemovals removals;
     private final GroupFilter full = new GroupFilter(
             group -> group.state().status().isOwnDiskFull());
-    private final GroupFilter lagging = new GroupFilter(group -> group.state().status().lags());
+    private final GroupFilter lagging = new GroupFilter(group -> !group.state().status().keepsUp());
     private final GroupFilter eager = new GroupFilter(group -> !group.laziness().isLazy());
     /** The groups that may have changed since the last update. */
     private final NavigableSet<Long> touched = new ConcurrentSkipListSet<>();

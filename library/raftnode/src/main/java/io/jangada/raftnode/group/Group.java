@@ -33,7 +33,7 @@ public final class Group {
     private final long memberId;
     private final LogLevels levels;
     private final FullDisks disks;
-    private final ApplyLag lag;
+    private final ApplyHealth apply;
     private long term;
     private RoleName role = RoleName.FOLLOWER;
     private long leader;
@@ -46,7 +46,6 @@ public final class Group {
     private boolean isStateFull;
     private boolean isBacklogFull;
     private @Nullable DropReason refusal;
-    private boolean hangs;
     private boolean isAsleep;
     private boolean hasHeardRival;
     private OptionalLong unreadableNanos = OptionalLong.empty();
@@ -65,7 +64,7 @@ public final class Group {
         this.membership = membership;
         this.levels = levels;
         disks = new FullDisks(memberId, health);
-        lag = new ApplyLag(config.tick());
+        apply = new ApplyHealth(config.tick());
         isRemoved = membership.lacks(memberId);
         status = currentStatus();
     }
@@ -80,12 +79,7 @@ public final class Group {
                 term = now;
             }
             case GroupEvent.TermApplied(long applied) -> maybeBeginLeadership(applied, effects);
-            case GroupEvent.HangChanged(boolean now) -> {
-                hangs = now;
-                if (hangs) {
-                    effects.add(new GroupEffect.GiveUpLeadership(false));
-                }
-            }
+            case GroupEvent.ApplyChecked check -> apply.checked(check, status.lacksRoom());
             case GroupEvent.RoleChanged(SoftState state) -> handleRole(state, effects);
             case GroupEvent.MembershipChanged change -> handleMembership(change, effects);
             case GroupEvent.RemovedBy(long peer) -> {
@@ -96,7 +90,7 @@ public final class Group {
             case GroupEvent.PrioritiesSet(Map<Long, Integer> now) -> handlePriorities(now, effects);
             case GroupEvent.LogFull(boolean now) -> handleDisks(now, isStateFull, effects);
             case GroupEvent.StateFull(boolean now) -> handleDisks(isLogFull, now, effects);
-            case GroupEvent.Overloaded ignored -> lag.refused();
+            case GroupEvent.Overloaded ignored -> apply.refused();
             case GroupEvent.SleepChanged(boolean now) -> isAsleep = now;
             case GroupEvent.RivalHeard ignored -> hasHeardRival = true;
             case GroupEvent.ReadFailed(long nanos) -> unreadableNanos = OptionalLong.of(nanos);
@@ -115,11 +109,11 @@ public final class Group {
     }
 
     private void handleTick(GroupEvent.Tick tick, List<GroupEffect> effects) {
-        if (lag.tick(tick.now(), tick.core())) {
+        if (apply.tick(tick.now(), tick.core())) {
             effects.add(new GroupEffect.GiveUpLeadership(true));
         }
         // A burst also pushes unapplied entries out of memory, and must not count as a full disk.
-        if (isBacklogFull != (lag.lags() && tick.isLogOverLimit())) {
+        if (isBacklogFull != (apply.isBehind() && tick.isLogOverLimit())) {
             isBacklogFull = !isBacklogFull;
             effects.add(new GroupEffect.Introduce());
             if (isBacklogFull) {
@@ -145,6 +139,9 @@ public final class Group {
             effects.add(new GroupEffect.Rebalance());
             effects.add(new GroupEffect.Notify(one -> one.leaderChanged(state.leader(), inTerm)));
             decideOnDisks(effects);
+            if (leader == memberId && apply.state().mustNotLead()) { // Raft's elections look only at the logs.
+                effects.add(new GroupEffect.GiveUpLeadership(false));
+            }
         }
         if (state.role() != role) {
             role = state.role();
@@ -213,7 +210,7 @@ public final class Group {
         return new GroupStatus(term, role, leader, servedTerm, membership, priorities, isRemoved,
                 votes,
                 isLogFull || isStateFull, isBacklogFull, Optional.ofNullable(refusal),
-                lag.isReported() && !isStopped, hangs && !isStopped, isAsleep, hasHeardRival,
+                isStopped ? ApplyState.KEEPS_UP : apply.state(), isAsleep, hasHeardRival,
                 unreadableNanos, isStopped,
                 Optional.ofNullable(failure));
     }
@@ -243,7 +240,7 @@ public final class Group {
 
     /** Whether the state needs no ticks. A leader that refuses commands checks at each tick whether a peer has returned. */
     public boolean isIdle() {
-        return !status.lags() && (!leads() || status.refusal().isEmpty());
+        return status.keepsUp() && (!leads() || status.refusal().isEmpty());
     }
 
     /** The members, in a new sorted set. Until this member knows them, those of its configuration. */

@@ -5,6 +5,7 @@ import io.jangada.raft.BasicStatus;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.ApplyWaits;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,13 @@ public sealed interface GroupEvent {
     /** The state machine has applied an entry of {@code term}, and so all entries of earlier terms. */
     record TermApplied(long term) implements GroupEvent {}
 
-    /** A call of the state machine still has not returned, or has at last. */
-    record HangChanged(boolean hangs) implements GroupEvent {}
+    /**
+     * The host has checked the progress of the group's apply loop.
+     *
+     * @param sharesThreads whether the host has other groups
+     */
+    record ApplyChecked(ApplyWaits.Wait waited, boolean isRestoring,
+            boolean sharesThreads) implements GroupEvent {}
 
     /** The core has another leader or role. */
     record RoleChanged(SoftState state) implements GroupEvent {}

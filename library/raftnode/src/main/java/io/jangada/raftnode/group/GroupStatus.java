@@ -22,15 +22,14 @@ import java.util.function.LongPredicate;
  * @param lacksRoom whether the log or the state waits for room on the disk
  * @param isBacklogFull whether entries that wait for the state machine have used up the log's share of the disk
  * @param refusal why this member refuses commands while disks are full
- * @param lags whether this member tells its peers that the state machine lags
- * @param hangs whether a call of the state machine does not return
+ * @param apply how well the state machine works; a stopped group has nothing to apply, and so keeps up
  * @param unreadableNanos when this member last failed to read old entries
  * @param failure what has stopped the group
  */
 public record GroupStatus(long term, RoleName role, long leader, long servedTerm,
         AppliedMembership membership,
         Map<Long, Integer> priorities, boolean isRemoved, boolean votes, boolean lacksRoom,
-        boolean isBacklogFull, Optional<DropReason> refusal, boolean lags, boolean hangs,
+        boolean isBacklogFull, Optional<DropReason> refusal, ApplyState apply,
         boolean isAsleep,
         boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
         Optional<Throwable> failure) {
@@ -45,6 +44,14 @@ public record GroupStatus(long term, RoleName role, long leader, long servedTerm
     /** See {@link AppliedMembership#isMajority}. */
     public boolean isMajority(LongPredicate test) {
         return membership.isMajority(test);
+    }
+
+    public boolean keepsUp() {
+        return apply == ApplyState.KEEPS_UP;
+    }
+
+    public boolean hangs() {
+        return apply == ApplyState.HANGS;
     }
 
     /** Whether this member counts as one with a full disk. */

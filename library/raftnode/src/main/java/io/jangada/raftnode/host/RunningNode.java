@@ -39,7 +39,6 @@ import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
-import io.jangada.raftnode.checks.HangReport;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.SkippedEntries;
@@ -54,6 +53,7 @@ import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.group.Observers;
 import io.jangada.raftnode.group.Sleep;
 import io.jangada.raftnode.leadership.Leadership;
+import io.jangada.raftnode.leadership.NextLeader;
 import io.jangada.raftnode.log.CatchUps;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
@@ -213,8 +213,7 @@ public final class RunningNode<R> {
                 sessions);
 
         // Applying, sending, saving and reading.
-        applyLoop = host.applyPool.newLoop(loop::isStopped, loop::fail,
-                new HangReport(group, loop, snapshots));
+        applyLoop = host.applyPool.newLoop(loop::isStopped, loop::fail);
         applier = new EntryApplier<>(guarded, applyLoop, config.limits(), applied.index(),
                 gossip.skipped(), new ApplyAnswers<>(group, loop, applyLoop, observers, storage,
                         snapshots, host.writer, voting, node, proposer),
@@ -225,7 +224,7 @@ public final class RunningNode<R> {
                 snapshots, timeline, health::isLazy,
                 message -> host.recovery.withholds(voting, message));
         inbox = new Inbox(group, loop, peers, snapshots, host.writer, timeline, node, voting,
-                proposer, applier, sleep);
+                proposer, applier, sleep, NextLeader.electionOrder(id, health));
         log = new GroupLog(group, loop, observers, storage, snapshots, host.writer, timeline,
                 new CatchUps(config, host.clock, health::isReachable), node, applier,
                 outbox::respond);
@@ -564,6 +563,10 @@ public final class RunningNode<R> {
 
     Observers observers() {
         return observers;
+    }
+
+    ApplyLoop applyLoop() {
+        return applyLoop;
     }
 
     Sleep sleep() {

@@ -2,47 +2,79 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.checks.ApplyCheck;
 import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.group.ApplyHealth;
+import io.jangada.raftnode.group.ApplyState;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.ApplyPool;
-import io.jangada.raftnode.loops.StallDetector;
+import io.jangada.raftnode.loops.ApplyWaits;
+import io.jangada.raftnode.loops.ProgressMeter;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Stalls;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * Notices that this host's disk hangs, or that all its apply threads are blocked. After a second it tells the peers, which then give this
- * host no leaders. After five seconds it gives its own leaders away, also the sleeping ones. Belongs to the node loop.
+ * Checks the progress of this host's disk and apply loops twice a second. It tells the peers what stalls, so that they give this host no
+ * leaders. It hands over the groups that must not lead here, also the sleeping ones. {@link ApplyHealth} judges each apply loop, and the
+ * disk has the same time limits. Belongs to the node loop.
  */
-record Watchdog(EventLoop nodeLoop, StallDetector disk, ApplyPool apply, Peers peers,
+record Watchdog(EventLoop nodeLoop, ProgressMeter disk, ApplyPool apply, Peers peers,
         Introductions introductions, GroupRegistry groups) {
-
-    private static final long CHECK_NANOS = Duration.ofMillis(500).toNanos();
-    private static final int REPORT_CHECKS = 2;
-    private static final int HAND_OVER_CHECKS = 10;
-    /** A single call of a state machine counts as hung after ten seconds. */
-    private static final int HANG_CHECKS = 20;
 
     /** Checks until the loop closes. */
     void watch() {
-        nodeLoop.schedule(this::check, CHECK_NANOS);
+        nodeLoop.schedule(this::check, ApplyHealth.CHECK_INTERVAL.toNanos());
     }
 
     private void check() {
         int diskChecks = disk.check();
-        int applyChecks = apply.stalls().check();
-        apply.hangs().check(HANG_CHECKS);
-        Stalls now = new Stalls(diskChecks >= REPORT_CHECKS, applyChecks >= REPORT_CHECKS);
+        ApplyWaits waits = apply.check();
+        // A healthy host does not visit its groups.
+        if (diskChecks > 0 || !waits.isEmpty() || peers.stalls(peers.memberId()).any()) {
+            checkGroups(diskChecks, waits);
+        }
+        watch();
+    }
+
+    private void checkGroups(int diskChecks, ApplyWaits waits) {
+        Set<Long> stalled = new HashSet<>();
+        List<Supplier<CompletableFuture<Void>>> handOvers = new ArrayList<>();
+        for (RunningNode<?> node : groups.all()) {
+            ApplyWaits.Wait wait = waits.of(node.applyLoop());
+            new ApplyCheck(node.group(), node.loop(), node.snapshots()).run(wait,
+                    groups.count() > 1);
+            ApplyState state = node.group().status().apply();
+            if (!state.works()) {
+                stalled.add(node.group().id());
+            }
+            if (isHandOverDue(diskChecks)
+                    || (state.mustNotLead() && isHandOverDue(wait.checks()))) {
+                handOvers.add(node.leadership().handOver()::begin);
+            }
+        }
+        boolean areAllBlocked = waits.poolChecks() >= ApplyHealth.STALL_CHECKS;
+        report(new Stalls(diskChecks >= ApplyHealth.STALL_CHECKS, areAllBlocked,
+                areAllBlocked ? GroupSet.NONE : GroupSet.of(stalled)));
+        if (!handOvers.isEmpty()) {
+            CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, handOvers);
+        }
+    }
+
+    private static boolean isHandOverDue(int checks) {
+        return checks > 0 && checks % ApplyHealth.PATIENCE_CHECKS == 0;
+    }
+
+    private void report(Stalls now) {
         if (!now.equals(peers.stalls(peers.memberId()))) {
             peers.ownStalls(now);
             introductions.announce();
         }
-        // A single group holds up only itself. It hands over when its ApplyLag says so, or its call hangs.
-        int checks = Math.max(diskChecks, groups.count() > 1 ? applyChecks : 0);
-        if (checks > 0 && checks % HAND_OVER_CHECKS == 0) {
-            CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers());
-        }
-        watch();
     }
 }

@@ -71,6 +71,14 @@ public final class GroupInternals {
         node.host().book().update(members);
     }
 
+    /**
+     * Gives the leadership to the member that the library picks. Completes when the attempt is over, whether or not it has succeeded. The
+     * result is false if this member still leads, and no other member could.
+     */
+    public CompletableFuture<Boolean> handOver() {
+        return node.leadership().handOver().request();
+    }
+
     /** The stable log. It belongs to the node loop. */
     public Storage storage() {
         return node.voting().storage();

@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
  * cost another election timeout.
  * <li>It then skips most of its first election timeout, because it would now hear an existing
  * leader within a heartbeat.
- * <li>A tick later, the connected voter that is first by {@link NextLeader#precedence} campaigns. So members
+ * <li>A tick later, the connected voter that is first by {@link NextLeader#electionOrder} campaigns. So members
  * that start together do not split their votes. If this campaign fails, the others' random timeouts
  * expire. The candidate asks for pre-votes, so it does not disturb a leader that it has not heard
  * yet.
@@ -80,14 +80,15 @@ public final class FirstElection {
      * @param member this member's ID
      * @param counts see {@link PeerHealth#counts}
      */
-    public FirstElection(GroupConfig config, long member, LongPredicate counts, Core core) {
+    public FirstElection(GroupConfig config, long member, LongPredicate counts,
+            Comparator<Long> precedence, Core core) {
         this.core = core;
         this.counts = counts;
         this.member = member;
         lastTick = (long) TIMEOUTS_MAX * config.electionTimeoutTicks();
         ticksToSkip = config.electionTimeoutTicks() - TICKS_LEFT;
         preVote = config.preVote();
-        precedence = NextLeader.precedence(config.group());
+        this.precedence = precedence;
         over = !config.earlyElection();
     }
 

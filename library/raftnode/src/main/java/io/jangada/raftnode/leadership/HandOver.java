@@ -5,6 +5,7 @@ import io.jangada.raft.node.Node;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.loops.GuardedFuture;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the leadership to the {@link NextLeader}. A hand-over ends when another member leads, as soon as none could, or after two election
- * timeouts. So members that stop together do not wait for each other. Belongs to the node loop.
+ * timeouts. So members that stop together do not wait for each other. Belongs to the node loop, except {@link #request}.
  */
 public final class HandOver implements GroupPart {
     private static final Logger LOGGER = System.getLogger(HandOver.class.getName());
@@ -38,6 +39,19 @@ public final class HandOver implements GroupPart {
             begin(next.choose());
         }
         return open == null ? CompletableFuture.completedFuture(null) : open.copy();
+    }
+
+    /** Like {@link #begin()}, for any thread. The result is false if this member still leads, and no other member could. */
+    public CompletableFuture<Boolean> request() {
+        CompletableFuture<Boolean> result = new GuardedFuture<>();
+        loop.executeAlways(() -> {
+            CompletableFuture<?> unusedEnd = begin()
+                    .thenRun(() -> result.complete(!group.leads() || next.hasCandidate()));
+        });
+        if (loop.isStopped()) { // The node loop may have closed.
+            result.complete(true);
+        }
+        return result;
     }
 
     /** Like {@link #begin()}, for a leader whose disk is full, or whose state machine hangs or {@code lags}. */

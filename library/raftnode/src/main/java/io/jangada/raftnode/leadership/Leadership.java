@@ -24,7 +24,7 @@ public final class Leadership implements GroupPart {
         this.group = group;
         this.sleep = sleep;
         firstElection = new FirstElection(group.config(), group.memberId(), health::counts,
-                FirstElection.Core.of(node));
+                NextLeader.electionOrder(group.id(), health), FirstElection.Core.of(node));
         transfers = new Transfers(group, loop, node);
         next = new NextLeader(group, loop, core, health, transfers);
         handOver = new HandOver(group, loop, node, next);

@@ -23,12 +23,13 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the member that leads a group next: at a close, a removal, a full or hung disk, blocked apply threads, a lag, and for priority or
- * balance. A candidate is a voter that {@linkplain PeerHealth#canServe can serve}, and does not wait for a snapshot. The order is:
+ * Picks the member that leads a group next: at a close, a removal, a full or hung disk, a state machine that stalls or lags, and for
+ * priority or balance. A candidate is a voter that {@linkplain PeerHealth#canServe can serve}, and waits for no snapshot. The order is:
  *
  * <ol>
- * <li>those that lag little, because the leader refuses proposals until its successor has the whole log;
+ * <li>those whose logs lag little, because the leader refuses proposals until its successor has the whole log;
  * <li>the highest priority;
+ * <li>those whose state machines {@linkplain PeerHealth#keepsUp keep up};
  * <li>the longest log (Raft thesis 3.10);
  * <li>the {@link #precedence}.
  * </ol>
@@ -68,13 +69,22 @@ public final class NextLeader implements GroupPart {
     }
 
     /**
-     * The order among equals, and in elections. In group 1, it is the order of the IDs. In other groups it is random, but the same on all
+     * The order among equals. In group 1, it is the order of the IDs. In other groups it is random, but the same on all
      * members, so that the groups of a few hosts have different leaders.
      */
     public static Comparator<Long> precedence(long group) {
         return group == 1
                 ? Long::compareUnsigned
                 : Comparator.comparingLong(id -> new SplittableRandom(31 * group + id).nextLong());
+    }
+
+    /**
+     * The order in which members campaign when they need not wait for a timeout: those that apply come first. If a report is late, two
+     * members may disagree. At worst, their election timeouts then decide.
+     */
+    public static Comparator<Long> electionOrder(long group, PeerHealth health) {
+        return Comparator.comparing((Long member) -> !health.applies(member))
+                .thenComparing(precedence(group));
     }
 
     /** The best candidate that is active; 0 if there is none. A transfer in progress keeps its target, if that is such a candidate. */
@@ -99,6 +109,7 @@ public final class NextLeader implements GroupPart {
                 .filter(peer -> isActiveCandidate(peer, leader) && among.test(peer))
                 .max(Comparator.comparing((Long peer) -> match(peer, leader) >= caughtUpIndex)
                         .thenComparingInt(this::priority)
+                        .thenComparing(health::keepsUp)
                         .thenComparingLong(peer -> match(peer, leader))
                         .thenComparing(precedence(group.id()).reversed()))
                 .orElse(0L);
@@ -127,7 +138,7 @@ public final class NextLeader implements GroupPart {
         GroupStatus own = group.status();
         return own.leader() == leader && !own.isStopped() && loop.nanos() - restEndNanos >= 0
                 && own.votes() && !own.isOwnDiskFull()
-                && !own.lags() && canLead(group.memberId()) && own.isMajority(health::counts);
+                && own.keepsUp() && canLead(group.memberId()) && own.isMajority(health::counts);
     }
 
     /** Whether any other voter can serve, even if it is not active at this moment. */

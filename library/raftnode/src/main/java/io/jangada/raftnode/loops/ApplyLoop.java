@@ -16,15 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: the caller that adds the only task asks for a turn, and a turn that leaves tasks asks for the next one.
  */
 public final class ApplyLoop implements Executor {
-    /** Learns of a task that does not end. The node loop calls it. */
-    public interface HangListener {
-
-        /** Called every ten seconds while a task on {@code thread} has not ended. */
-        default void hangs(Thread thread) {}
-
-        default void resumed() {}
-    }
-
     private record Restore(Runnable work, Runnable then) {}
 
     private final ApplyPool pool;
@@ -35,14 +26,14 @@ public final class ApplyLoop implements Executor {
     private final AtomicInteger taskCount = new AtomicInteger();
     /** The work that may be inside the state machine. Tasks that wait do not count: a stop drops them. */
     private final WorkCount calls = new WorkCount();
-    private final StallDetector stalls = new StallDetector(1);
-    private final HangListener listener;
+    private final ProgressMeter progress = new ProgressMeter(1);
     private final Runnable turn = this::runTurn;
     /** The restore that the current task has asked for. Belongs to the turn. */
     private @Nullable Restore aside;
+    /** The thread of the current turn. Written by that thread, read by the node loop. */
+    private volatile @Nullable Thread thread;
 
-    ApplyLoop(ApplyPool pool, GuardedLoop guard, HangListener listener) {
-        this.listener = listener;
+    ApplyLoop(ApplyPool pool, GuardedLoop guard) {
         this.pool = pool;
         this.guard = guard;
     }
@@ -58,7 +49,7 @@ public final class ApplyLoop implements Executor {
         tasks.add(task);
         if (taskCount.getAndIncrement() == 0) {
             pool.unfinished().begin();
-            pool.apply(turn);
+            queueTurn(turn);
         }
     }
 
@@ -97,6 +88,11 @@ public final class ApplyLoop implements Executor {
         }
     }
 
+    /** Records that the current task has got to its next command, answer or query. So a long task does not count as a long call. */
+    public void progressed() {
+        progress.progressed();
+    }
+
     /** See {@link ApplyPool#dealtWith}. */
     public void dealtWith(int count) {
         pool.dealtWith(count);
@@ -112,37 +108,48 @@ public final class ApplyLoop implements Executor {
         return calls.close();
     }
 
-    StallDetector stalls() {
-        return stalls;
+    /** See {@link ApplyPool#check}. */
+    ApplyWaits.Wait check() {
+        Thread caller = thread;
+        int checks = progress.check();
+        return caller == null
+                ? new ApplyWaits.Wait(0, checks, null)
+                : new ApplyWaits.Wait(checks, 0, caller);
     }
 
-    HangListener listener() {
-        return listener;
+    private void queueTurn(Runnable next) {
+        progress.queued();
+        pool.queueTurn(this, next);
+    }
+
+    private void beginTurn() {
+        progressed();
+        thread = Thread.currentThread();
     }
 
     private void runTurn() {
-        pool.hangs().turnBegan(this);
+        beginTurn();
         int dueCount = taskCount.get();
         int count = 0;
         while (count < dueCount && aside == null) {
-            stalls.queued();
             run(tasks.remove());
-            stalls.finished();
+            progressed();
             count++;
         }
-        pool.hangs().turnEnded(this);
         endTurn(count);
     }
 
     private void endTurn(int doneCount) {
-        pool.stalls().finished();
+        progress.finished();
+        thread = null;
+        pool.turnEnded(this);
         Restore restore = aside;
         if (restore != null) {
             aside = null;
             taskCount.addAndGet(1 - doneCount);
             pool.restore(() -> runAside(restore));
         } else if (taskCount.addAndGet(-doneCount) > 0) {
-            pool.apply(turn);
+            queueTurn(turn);
         } else {
             pool.unfinished().end();
         }
@@ -150,7 +157,8 @@ public final class ApplyLoop implements Executor {
 
     private void runAside(Restore restore) {
         run(() -> guard.execute(restore.work()));
-        pool.apply(() -> {
+        queueTurn(() -> {
+            beginTurn();
             run(() -> guard.execute(restore.then()));
             endTurn(1);
         });

@@ -4,7 +4,9 @@ package io.jangada.raftnode.loops;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,8 +30,9 @@ public final class ApplyPool {
     private final Executor background;
     private final IntSupplier groupCount;
     private final Consumer<Throwable> failed;
-    private final StallDetector stalls;
-    private final HangDetector hangs = new HangDetector();
+    private final ProgressMeter progress;
+    /** The loops that have a turn, or wait for one. */
+    private final Set<ApplyLoop> busy = ConcurrentHashMap.newKeySet();
     private final WorkCount unfinished = new WorkCount();
     /** The background threads that run a task of this pool now. */
     private final Set<Thread> borrowed = ConcurrentHashMap.newKeySet();
@@ -50,7 +53,7 @@ public final class ApplyPool {
         applies = threadCount == 1 ? threads.getFirst() : new Workers(threads);
         background = loops.background();
         restores = new Workers(Collections.nCopies(threadCount, background));
-        stalls = new StallDetector(threadCount);
+        progress = new ProgressMeter(threadCount);
         this.groupCount = groupCount;
         this.failed = failed;
     }
@@ -60,10 +63,8 @@ public final class ApplyPool {
      *
      * @param groupFailed stops the group if one of its tasks throws
      */
-    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed,
-            ApplyLoop.HangListener listener) {
-        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed),
-                listener);
+    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed) {
+        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed));
     }
 
     /** The loops that own the pool's threads. The host closes them. */
@@ -71,13 +72,18 @@ public final class ApplyPool {
         return threads;
     }
 
-    public HangDetector hangs() {
-        return hangs;
-    }
-
-    /** Counts the turns of the groups. */
-    public StallDetector stalls() {
-        return stalls;
+    /** Measures which loops have made no progress since the last calls. Only the node loop calls this, at a fixed interval. */
+    public ApplyWaits check() {
+        Map<ApplyLoop, ApplyWaits.Wait> waits = new HashMap<>();
+        for (ApplyLoop loop : busy) {
+            ApplyWaits.Wait wait = loop.check();
+            if (wait.checks() > 0) {
+                waits.put(loop, wait);
+            } else if (wait.caller() != null) {
+                progress.progressed();
+            }
+        }
+        return new ApplyWaits(progress.check(), waits);
     }
 
     /** Whether the caller is a background task for which {@link #whenDone} waits. */
@@ -110,9 +116,15 @@ public final class ApplyPool {
         return unfinished;
     }
 
-    void apply(Runnable turn) {
-        stalls.queued();
+    void queueTurn(ApplyLoop loop, Runnable turn) {
+        busy.add(loop);
+        progress.queued();
         applies.execute(turn);
+    }
+
+    void turnEnded(ApplyLoop loop) {
+        busy.remove(loop);
+        progress.finished();
     }
 
     void restore(Runnable task) {

@@ -18,7 +18,6 @@ import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.Sleep;
-import io.jangada.raftnode.leadership.NextLeader;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
@@ -27,6 +26,7 @@ import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.raftnode.trace.Timeline;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -49,10 +49,12 @@ public final class Inbox {
     private final LostProposals lost;
     private final EntryApplier<?> applier;
     private final Sleep sleep;
+    private final Comparator<Long> electionOrder;
 
     public Inbox(Group group, GroupLoop loop, GroupPeers peers, Snapshots snapshots,
             WalWriter writer, Timeline timeline, Node node, VotingGroup votingGroup,
-            Proposer<?> proposer, EntryApplier<?> applier, Sleep sleep) {
+            Proposer<?> proposer, EntryApplier<?> applier, Sleep sleep,
+            Comparator<Long> electionOrder) {
         this.group = group;
         this.loop = loop;
         this.peers = peers;
@@ -65,6 +67,7 @@ public final class Inbox {
         this.lost = proposer.lost();
         this.applier = applier;
         this.sleep = sleep;
+        this.electionOrder = electionOrder;
     }
 
     /** Takes a message from a peer. Returns false if it is dropped. */
@@ -126,7 +129,7 @@ public final class Inbox {
                 timeline.leaderGone(peer);
             }
         });
-        node.reportGone(peer, NextLeader.precedence(group.id()));
+        node.reportGone(peer, electionOrder);
     }
 
     /** Ends the proposals in {@code message}, which was certainly not sent. */

@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
  * runsGroup     the member's host is alive and runs the group, as far as hosts tell each other that
  * isReachable   the network is connected to it
  * counts        it has not lost data, and its disk does not hang
- * canServe      its disk has room, and its apply threads work
+ * canServe      its disk has room, and its state machine makes progress
  * </pre>
  *
  * <p>Belongs to the node loop.
@@ -55,7 +55,12 @@ public final class PeerHealth {
 
     /** Whether the member could lead. For this member, the caller checks the room on the disk. */
     public boolean canServe(long member) {
-        return counts(member) && !isDiskFull(member) && !peers.stalls(member).apply();
+        return counts(member) && !isDiskFull(member) && applies(member);
+    }
+
+    /** Whether the member's state machine makes progress, as its host last reported. */
+    public boolean applies(long member) {
+        return !peers.stalls(member).holdsUp(group);
     }
 
     /**

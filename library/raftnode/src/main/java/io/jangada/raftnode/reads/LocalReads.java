@@ -56,6 +56,7 @@ public final class LocalReads implements GroupPart {
 
     private final Group group;
     private final GroupLoop loop;
+    private final ApplyLoop applyLoop;
     private final QueuedReads queued;
     private final Storage storage;
     private final ReadRounds rounds;
@@ -74,6 +75,7 @@ public final class LocalReads implements GroupPart {
             EntryApplier<?> applier, GroupClock clock, long run) {
         this.group = group;
         this.loop = loop;
+        this.applyLoop = applyLoop;
         queued = new QueuedReads(loop, applyLoop, group.config().proposalTimeout(), this::permit,
                 this::refuse);
         this.storage = storage;
@@ -145,6 +147,7 @@ public final class LocalReads implements GroupPart {
         Moment asked = new Moment(clock.suspensions(), clock.beginNanos());
         CompletableFuture<?> unusedEnd = permit.thenAccept(result -> {
             if (result instanceof ReadResult.Ready) {
+                applyLoop.progressed();
                 confirmed(asked);
             }
         });
@@ -243,6 +246,7 @@ public final class LocalReads implements GroupPart {
         } else if (group.status().isRemoved()) {
             refuse(permit, DropReason.NOT_A_MEMBER);
         } else {
+            applyLoop.progressed();
             permit.complete(new ReadResult.Ready(applier.index()));
         }
     }

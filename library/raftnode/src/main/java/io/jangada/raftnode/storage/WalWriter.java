@@ -5,7 +5,7 @@ import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.Loggers;
-import io.jangada.raftnode.loops.StallDetector;
+import io.jangada.raftnode.loops.ProgressMeter;
 import io.jangada.raftnode.trace.Instruments;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SpaceListener;
@@ -68,7 +68,7 @@ public final class WalWriter {
     private final long closedBytesMax;
     private final MpscUnboundedArrayQueue<Job> inbox = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final StallDetector stalls = new StallDetector(1);
+    private final ProgressMeter stalls = new ProgressMeter(1);
     private final AtomicLong waitingBytes = new AtomicLong();
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private final List<Job> buffered = new ArrayList<>();
@@ -142,7 +142,7 @@ public final class WalWriter {
     }
 
     /** Counts the rounds of writing. */
-    public StallDetector stalls() {
+    public ProgressMeter stalls() {
         return stalls;
     }
 

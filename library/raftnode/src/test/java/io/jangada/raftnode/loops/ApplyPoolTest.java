@@ -24,8 +24,7 @@ final class ApplyPoolTest {
         try (ThreadEventLoops loops = new ThreadEventLoops()) {
             ApplyPool pool = new ApplyPool(loops, 1, 3, () -> 8, failures::add);
             for (int group = 0; group < 8; group++) {
-                ApplyLoop loop = pool.newLoop(() -> false, failures::add,
-                        new ApplyLoop.HangListener() {});
+                ApplyLoop loop = pool.newLoop(() -> false, failures::add);
                 List<Integer> own = new ArrayList<>();
                 seen.add(own);
                 numbers.forEach(number -> loop.execute(number % 500 == 0
@@ -49,8 +48,7 @@ final class ApplyPoolTest {
         int[] running = {0};
         List<Integer> atOnce = new ArrayList<>();
         for (int group = 0; group < 5; group++) {
-            ApplyLoop loop = pool.newLoop(() -> false, failures::add,
-                    new ApplyLoop.HangListener() {});
+            ApplyLoop loop = pool.newLoop(() -> false, failures::add);
             loop.execute(() -> loop.restoreAside(() -> {
                 atOnce.add(++running[0]);
                 loops.runFor(Duration.ofSeconds(1));
@@ -67,8 +65,7 @@ final class ApplyPoolTest {
     void aFullHeapInARestoreStopsTheHostBeforeTheNextTask() {
         VirtualEventLoops loops = new VirtualEventLoops();
         ApplyPool pool = new ApplyPool(loops, 1, 2, () -> 1, failures::add);
-        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), ignored -> {},
-                new ApplyLoop.HangListener() {});
+        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), ignored -> {});
         List<String> ran = new ArrayList<>();
         loop.execute(() -> loop.restoreAside(() -> {
             throw new OutOfMemoryError();

@@ -120,7 +120,7 @@ public sealed interface PeerMessage {
             out.flag(isLazy);
             out.flag(knowsManyGroups);
             if (stalls.any()) {
-                out.flag(stalls.disk()).flag(stalls.apply());
+                stalls.write(out);
             }
         }
 
@@ -139,7 +139,7 @@ public sealed interface PeerMessage {
             boolean keepsUp = in.hasMore() && in.flag();
             boolean isLazy = in.hasMore() && in.flag();
             boolean knowsManyGroups = in.hasMore() && in.flag();
-            Stalls stalls = in.hasMore() ? new Stalls(in.flag(), in.flag()) : Stalls.NONE;
+            Stalls stalls = in.hasMore() ? Stalls.read(in) : Stalls.NONE;
             return new Introduction(new Report(run, follows, known, asks, durable, losses),
                     addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
                     knowsManyGroups, stalls);

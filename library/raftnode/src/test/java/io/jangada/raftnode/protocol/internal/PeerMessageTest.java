@@ -51,7 +51,8 @@ class PeerMessageTest {
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
-            3, GroupSet.NONE, 0, Skips.NONE, true, true, true, new Stalls(false, true)),
+            3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
+            new Stalls(true, false, GroupSet.of(Set.of(7L)))),
             new PeerMessage.GroupsWanted(new Run(1, 2), -3),
             new PeerMessage.StoredGroups(new PeerMessage.GroupsWanted(new Run(1, 2), -3),
                     Map.of(4L, 5L)),
@@ -102,6 +103,31 @@ class PeerMessageTest {
         assertEncoding(introduction(false, true), sample(V2, "introduction").concat(hex("000101")));
         assertThat(introduction(true, true).encode().toByteArray())
                 .startsWith(sample(V1, "introduction").toByteArray());
+    }
+
+    @Test
+    void stalledGroupsFollowTheFlagsOfTheFourthVersion() {
+        Bytes healthy = introductionWith(Stalls.NONE).encode();
+
+        assertEncoding(introductionWith(new Stalls(false, true, GroupSet.NONE)),
+                healthy.concat(hex("0001")));
+        assertEncoding(introductionWith(new Stalls(false, false, GroupSet.of(Set.of(7L)))),
+                healthy.concat(hex("0000" + "00" + "00000001" + "0000000000000007")));
+    }
+
+    @Test
+    void tooManyStalledGroupsCountAsAll() {
+        assertThat(stallsOf(Stalls.GROUPS_MAX).holdsUp(5_000)).isFalse();
+        assertThat(stallsOf(Stalls.GROUPS_MAX + 1).groups()).isEqualTo(GroupSet.ANY);
+    }
+
+    private static Stalls stallsOf(int groupCount) {
+        return new Stalls(false, false, GroupSet.of(Set.copyOf(numbers(groupCount))));
+    }
+
+    private static Introduction introductionWith(Stalls stalls) {
+        return new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true,
+                true, stalls);
     }
 
     @Test
@@ -286,7 +312,8 @@ class PeerMessageTest {
                 report(all, byGroup(groups, EntryId.ZERO),
                         byGroup(groups, new Report.Loss(1, true))),
                 List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
-                new Skips(skipped, skipped.keySet()), true, true, true, Stalls.NONE);
+                new Skips(skipped, skipped.keySet()), true, true, true,
+                stallsOf(Stalls.GROUPS_MAX));
     }
 
     private static Report report(GroupSet asks, Map<Long, EntryId> durable,
