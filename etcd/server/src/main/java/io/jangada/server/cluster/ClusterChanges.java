@@ -4,25 +4,23 @@ package io.jangada.server.cluster;
 import io.jangada.api.membership.Member;
 import io.jangada.api.membership.RaftAttributes;
 import io.jangada.mvcc.ReadView;
-import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
-import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.Members;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
@@ -114,34 +112,18 @@ public final class ClusterChanges {
     /* A leader that removes itself might not learn that the removal is committed, and could not answer. So it transfers the leadership
      * first, and its successor removes it. */
     private void handOver(ClusterChange change, Answer answer, long deadlineNanos) {
-        var ignored = member.node().coreStatus().thenCompose(core -> {
-            long successor = successor(core);
-            return successor == 0
-                    ? CompletableFuture.completedFuture(null)
-                    : member.node().transferLeadership(successor);
-        }).whenComplete((result, failure) -> member.loop().execute(() -> {
-            if (result == null) {
-                answer.failed(failure == null ? EtcdError.UNHEALTHY : EtcdError.STOPPED);
-            } else if (result instanceof TransferResult.Transferred) {
+        var ignored = GroupInternals.of(member.node()).handOver().thenAcceptAsync(isPossible -> {
+            RaftStatus status = member.node().status();
+            if (status.stopped()) {
+                answer.failed(EtcdError.STOPPED);
+            } else if (!status.isLeader()) {
                 answer.failed(EtcdError.NOT_LEADER);
-            } else {
+            } else if (isPossible) {
                 refused(ChangeRefusal.LEADS, change, answer, deadlineNanos);
+            } else {
+                answer.failed(EtcdError.UNHEALTHY);
             }
-        }));
-    }
-
-    /** The connected voter with the longest log, other than this member; 0 if there is none. */
-    private long successor(Status core) {
-        long best = 0;
-        for (Map.Entry<Long, Progress> one : core.progress().entrySet()) {
-            boolean isCandidate = one.getKey() != member.memberId() && !one.getValue().isLearner()
-                    && one.getValue().isRecentActive() && connected.test(one.getKey());
-            Progress known = core.progress().get(best);
-            if (isCandidate && (known == null || one.getValue().match() > known.match())) {
-                best = one.getKey();
-            }
-        }
-        return best;
+        }, member.loop());
     }
 
     private boolean wasRemoved(long id) {
