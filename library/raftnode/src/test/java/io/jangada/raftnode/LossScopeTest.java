@@ -248,6 +248,16 @@ class LossScopeTest {
     }
 
     @Test
+    void snapshotBesideALostLogRefutesADeclaration() throws IOException {
+        hosts.begin(2, 1);
+        hosts.write(1, 2, "b");
+        hosts.cluster.result(hosts.node(1, 2).takeSnapshot());
+        loseAndRepairFirstGroup(1, Loss.LOG);
+
+        assertThat(hosts.host(1).declareNew(2)).isFalse();
+    }
+
+    @Test
     void peerThatRemembersAPromiseRefutesADeclaration() throws IOException {
         hosts.pause();
         hosts.crash(3);

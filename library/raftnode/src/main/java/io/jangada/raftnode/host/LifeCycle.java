@@ -172,7 +172,8 @@ public final class LifeCycle {
         return locked(group, () -> {
             settle(group);
             StoredGroup stored = data.stored(group);
-            if (Tombstone.of(stored) != Tombstone.DESTROYED && host.lossScope.hasRun(stored)) {
+            if (Tombstone.of(stored) != Tombstone.DESTROYED
+                    && (host.lossScope.hasRun(stored) || data.remains().showRunOf(stored, 0))) {
                 return false;
             }
             host.lossScope.declareNew(group);
