@@ -95,13 +95,13 @@ class WipedFounderTest {
         hosts.awaitVote(1, MOVED);
         hosts.cluster.loses = parcel -> parcel.from() == 5 && parcel.message().isEmpty();
 
-        hosts.open(5).network().send(MOVED,
+        restart(5);
+        hosts.host(5).network().send(MOVED,
                 new Message.VoteRequest(5, 1, 9, new EntryId(2, 9), false));
         hosts.pause();
 
         assertThat(hosts.node(1, MOVED).status().term()).isEqualTo(1);
         hosts.cluster.loses = parcel -> false;
-        hosts.startStored(5);
         hosts.pause();
         hosts.crash(5);
         assertWaitsAndKeepsTheWrite();

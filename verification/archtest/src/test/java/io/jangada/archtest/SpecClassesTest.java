@@ -22,7 +22,7 @@ class SpecClassesTest {
         String steps = String.join("\n", find("(?ms)^(?:Next|Storm|Settle) ==(.*?)\n\n", spec));
 
         assertThat(find("\\\\\\* Class: .*\n(\\w+)", spec)).isNotEmpty()
-                .containsAll(find("\\b([A-Z]\\w+)\\(", steps));
+                .containsAll(find("(?:\\\\/| :) (?!\\S+ THEN)([A-Z]\\w+)\\(", steps));
         assertThat(find("\\\\\\* Class: (.*)", spec))
                 .allMatch(type -> type.equals("none") || files.contains(type + ".java"));
     }
