@@ -8,7 +8,7 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
 public sealed interface ClientMessage {
     /** The version of release 11432c9b. */
     int VERSION_MIN = 1;
-    /** The latest version. It adds the versions of commands, the patience of reads, administration, and two failures. */
+    /** The version of release 3589b6a5. It adds the versions of commands, the patience of reads, administration, and two failures. */
     int VERSION = 2;
 
     /** Writes the fields that follow the tag. */

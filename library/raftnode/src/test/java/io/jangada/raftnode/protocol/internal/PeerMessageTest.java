@@ -38,6 +38,7 @@ class PeerMessageTest {
     private static final Map<String, Bytes> V1 = released("ebb6afad");
     private static final Map<String, Bytes> V2 = released("33288d1e");
     private static final Map<String, Bytes> V3 = released("11432c9b");
+    private static final Map<String, Bytes> V4 = released("3589b6a5");
 
     private static final Report REPORT = new Report(new Run(3, -9), new Run(2, 11), new Run(5, 1),
             new GroupSet(Set.of(4L, 7L), true),
@@ -72,7 +73,7 @@ class PeerMessageTest {
 
     @Test
     void messagesOfTheFirstVersionHaveTheBytesOfAllReleases() {
-        for (Map<String, Bytes> release : List.of(V1, V2, V3)) {
+        for (Map<String, Bytes> release : List.of(V1, V2, V3, V4)) {
             assertEncoding(RECOVERY_ANSWER, sample(release, "recoveryAnswer"));
             assertEncoding(REMOVED, sample(release, "removed"));
             for (RefusalReason reason : RefusalReason.values()) {
@@ -83,7 +84,7 @@ class PeerMessageTest {
 
     @Test
     void questionsAndAnswersHaveTheBytesOfTheirRelease() {
-        for (Map<String, Bytes> release : List.of(V2, V3)) {
+        for (Map<String, Bytes> release : List.of(V2, V3, V4)) {
             assertEncoding(new PeerMessage.Question(-5, Bytes.utf8("who")),
                     sample(release, "question"));
             assertEncoding(new PeerMessage.Answer(-5, Bytes.utf8("me")), sample(release, "answer"));
@@ -92,7 +93,34 @@ class PeerMessageTest {
 
     @Test
     void messagesOfTheThirdVersionHaveTheBytesOfTheirRelease() {
-        OF_THIRD_VERSION.forEach((name, message) -> assertEncoding(message, sample(V3, name)));
+        for (Map<String, Bytes> release : List.of(V3, V4)) {
+            OF_THIRD_VERSION
+                    .forEach((name, message) -> assertEncoding(message, sample(release, name)));
+        }
+    }
+
+    @Test
+    void messagesOfTheFourthVersionHaveTheBytesOfTheirRelease() {
+        assertEncoding(new PeerMessage.ChecksumWanted(-5, 7, 9, 2), sample(V4, "checksumWanted"));
+        assertEncoding(new PeerMessage.LogEndWanted(-5, 7), sample(V4, "logEndWanted"));
+    }
+
+    @Test
+    void stallsKeepTheFieldsOfTheFourthVersion() {
+        var disk = (Introduction) decodeAndAssertPrefix(sample(V4, "stalled.disk"));
+        var apply = (Introduction) decodeAndAssertPrefix(sample(V4, "stalled.apply"));
+
+        assertThat(disk.stalls()).returns(true, Stalls::disk).returns(false, Stalls::apply);
+        assertThat(apply.stalls()).returns(false, Stalls::disk).returns(true, Stalls::apply);
+    }
+
+    @Test
+    void supersededKeepsTheFieldsOfTheFourthVersion() {
+        var superseded = (PeerMessage.Superseded) decodeAndAssertPrefix(sample(V4, "superseded"));
+
+        assertThat(superseded.group()).isEqualTo(7);
+        assertThat(superseded.term()).isEqualTo(1_750_000_000_002L)
+                .matches(Generations::isRecovered);
     }
 
     @Test
@@ -281,6 +309,13 @@ class PeerMessageTest {
         assertThat(message.encode().toByteArray()).as("%s", message).inHexadecimal()
                 .isEqualTo(bytes.toByteArray());
         assertThat(PeerMessage.decode(bytes)).contains(message);
+    }
+
+    /** Asserts that this build encodes the message with the {@code released} bytes first. A release ignores the rest. */
+    private static PeerMessage decodeAndAssertPrefix(Bytes released) {
+        PeerMessage message = PeerMessage.decode(released).orElseThrow();
+        assertThat(message.encode().toByteArray()).startsWith(released.toByteArray());
+        return message;
     }
 
     private static void assertFits(PeerMessage message) {
