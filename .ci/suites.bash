@@ -21,6 +21,7 @@ own_files() {
     older-upgrades)
       echo config/releases.txt verification/build-release docs/upgrading.md "$server/apply/ApplyRules.java" \
         "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \
+        "$cli_tests"/{UpgradeIT,TwoUsers,GroupsUpgradeIT,GroupsProgram}.java \
         "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
     packages)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts of the library with many groups go from the last release to this build and back, one after the other. */
+/** Hosts of the library with many groups go from a release to this build and back, one after the other. */
 @Tag("thorough")
 class GroupsUpgradeIT {
     private static final int HOST_COUNT = 3;
@@ -43,14 +43,24 @@ class GroupsUpgradeIT {
 
     @Test
     void mixedHostsServeBalanceRepairAndSleep() throws Exception {
-        Release last = Release.last();
+        upgradeAndGoBack(Release.last());
+    }
+
+    /** That release does not know the limits of sessions in the log and in the table (ADR 28). */
+    @Test
+    @Tag("older-upgrades")
+    void hostsMixWithTheFirstReleaseWhoseGroupsSleep() throws Exception {
+        upgradeAndGoBack(Release.withVersion(3));
+    }
+
+    private void upgradeAndGoBack(Release earlier) throws Exception {
         FreePorts.reserve(HOST_COUNT).forEach(port -> addresses.add("127.0.0.1:" + port));
         for (int id = 1; id <= HOST_COUNT; id++) {
-            start(id, last);
+            start(id, earlier);
         }
         writeAndSleep();
 
-        for (Release next : List.of(Release.THIS_BUILD, last)) {
+        for (Release next : List.of(Release.THIS_BUILD, earlier)) {
             for (int id = 1; id <= HOST_COUNT; id++) {
                 Process old = requireNonNull(hosts.remove(id));
                 if (id == 2) { // It dies in its sleep, and loses its disk. Hosts of both kinds repair it.

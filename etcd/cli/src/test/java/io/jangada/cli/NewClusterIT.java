@@ -26,7 +26,7 @@ class NewClusterIT {
 
     /** The first two releases. All later ones know origins. */
     static List<Release> withoutOrigins() throws Exception {
-        return Release.earlier().subList(0, 2);
+        return List.of(Release.withVersion(1), Release.withVersion(2));
     }
 
     @ParameterizedTest

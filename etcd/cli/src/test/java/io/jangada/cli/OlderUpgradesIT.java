@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("thorough")
 @Tag("older-upgrades")
-@Timeout(value = 1, unit = TimeUnit.HOURS) // A test may have to build three releases.
+@Timeout(value = 1, unit = TimeUnit.HOURS) // A test may have to build all releases.
 class OlderUpgradesIT {
     private static final List<Heap> THREE = List.of(DEFAULT, DEFAULT, DEFAULT);
     private static final List<String> FLAGS = List.of(LargeRequests.ADMIT_COMPARES);
@@ -96,6 +96,7 @@ class OlderUpgradesIT {
     void aMemberWithAnEmptyDiskFollowsALogThatAllReleasesHaveWritten() throws Exception {
         Release first = Release.withVersion(1);
         Release second = Release.withVersion(2);
+        Release third = Release.withVersion(3);
         Release last = Release.last();
         MixedCluster.run(folder, first, THREE, FLAGS, cluster -> {
             var requests = new LargeRequests(cluster);
@@ -107,8 +108,14 @@ class OlderUpgradesIT {
             replaceDisk(cluster, wiped);
             sendWhatVersionsApplyDifferently(cluster, requests, wiped);
 
+            upgrade(cluster, cluster.members().subList(1, 3), third);
+            cluster.awaitVersion(second, third);
+            assertAppliesBy(third, cluster, requests);
+            replaceDisk(cluster, wiped);
+            assertAppliesBy(third, cluster, requests);
+
             upgrade(cluster, cluster.members().subList(1, 3), last);
-            cluster.awaitVersion(second, last);
+            cluster.awaitVersion(third, last);
             assertAppliesBy(last, cluster, requests);
             replaceDisk(cluster, wiped);
             assertAppliesBy(last, cluster, requests);

@@ -3,7 +3,7 @@ package io.jangada.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,15 +24,14 @@ class RandomUpgradesIT {
     private static final int UPGRADES = Integer.getInteger("jangada.upgrades", 1);
 
     static Stream<Arguments> upgrades() throws IOException, InterruptedException {
-        var releases = new ArrayList<>(Release.earlier());
-        releases.add(Release.last());
+        List<Release> releases = Release.all();
         return LongStream.range(FIRST_SEED, FIRST_SEED + UPGRADES).boxed()
                 .flatMap(seed -> releases.stream().map(release -> Arguments.of(release, seed)));
     }
 
     @ParameterizedTest(name = "from {0}, seed {1}")
     @MethodSource("upgrades")
-    void losesNothingAndRaisesTheVersion(Release earlier, long seed,
+    void losesNothingAndEndsWithTheVersionOfThisBuild(Release earlier, long seed,
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         System.out.println("random upgrade from " + earlier + ": -Djangada.seed=" + seed
                 + " -Djangada.upgrades=1");

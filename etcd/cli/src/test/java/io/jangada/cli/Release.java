@@ -46,11 +46,10 @@ record Release(String name, int version, Path launcher) {
                 .build();
     }
 
-    /** The releases before the last one, oldest first. */
-    static List<Release> earlier() throws IOException, InterruptedException {
-        List<Listed> listed = listed();
+    /** All releases, oldest first. */
+    static List<Release> all() throws IOException, InterruptedException {
         var releases = new ArrayList<Release>();
-        for (Listed one : listed.subList(0, listed.size() - 1)) {
+        for (Listed one : listed()) {
             releases.add(one.build());
         }
         return releases;

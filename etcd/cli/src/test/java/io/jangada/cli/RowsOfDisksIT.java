@@ -174,16 +174,15 @@ class RowsOfDisksIT {
     @Row("an earlier release dropped writes")
     void upgradeOnAFullDisk(Scene scene) throws Exception {
         assumeTrue(Program.isInstalled("strace"), "needs strace");
-        List<Release> releases = Release.earlier();
+        Path first = Release.withVersion(1).launcher();
+        Path second = Release.withVersion(2).launcher();
         Cluster cluster = scene.processes(1);
         MemberProcess member = cluster.members().getFirst();
         Path failing = wrapper(scene, "strace -D -f --seccomp-bpf -o /dev/null -P "
                 + member.dataDir().resolve("member/wal/0000000000000001-0000000000000001.segments")
                 + " -e trace=rename,renameat,renameat2"
-                + " -e inject=rename,renameat,renameat2:error=ENOSPC:when=1 "
-                + releases.get(1).launcher());
-        for (Path launcher : List.of(releases.get(0).launcher(), failing,
-                releases.get(1).launcher())) {
+                + " -e inject=rename,renameat,renameat2:error=ENOSPC:when=1 " + second);
+        for (Path launcher : List.of(first, failing, second)) {
             member.launcher(launcher);
             cluster.start();
             Program.Result put = Scene.run("--endpoints=" + member.clientEndpoint(),

@@ -114,7 +114,7 @@ class RowsOfPeersIT {
             member.start();
         }
 
-        members.getLast().launcher(Release.earlier().get(1).launcher());
+        members.getLast().launcher(Release.withVersion(2).launcher());
         members.getLast().start();
 
         scene.assertDiagnosed(members.getFirst().clientEndpoint());

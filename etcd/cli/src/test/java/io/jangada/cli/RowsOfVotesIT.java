@@ -119,13 +119,13 @@ class RowsOfVotesIT {
         scene.assertDiagnosed(hosts.getFirst());
     }
 
-    /** The two earlier releases differ in how deeply they let transactions nest, and their logs do not say which one wrote them. */
+    /** The first two releases differ in how deeply they let transactions nest, and their logs do not say which one wrote them. */
     @Row.Slow
     @Row("needs a snapshot")
     void beginsBesideAnEarlierRelease(Scene scene) throws Exception {
         List<MemberProcess> members = scene.processes(3).members();
         for (MemberProcess member : members.subList(0, 2)) {
-            member.launcher(Release.earlier().get(1).launcher());
+            member.launcher(Release.withVersion(2).launcher());
             member.start();
         }
         MemberProcess old = members.getFirst();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A rolling upgrade from the real program of the last release, and the way back. The cluster is under load, and has users, leases and
+ * A rolling upgrade from the real program of a release, and the way back. The cluster is under load, and has users, leases and
  * watchers. {@link MixedCluster#run} ends the test with the checks of hashes and acknowledged writes.
  */
 @Tag("thorough")
@@ -26,19 +26,30 @@ class UpgradeIT {
     @Test
     void usersLeasesAndWatchersOutlastAnUpgradeAndTheWayBack(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        Release last = Release.last();
-        MixedCluster.run(folder, last, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
+        upgradeAndGoBack(folder, Release.last());
+    }
+
+    /** Version 4 has changed the rules for permissions. */
+    @Test
+    @Tag("older-upgrades")
+    void usersLeasesAndWatchersOutlastAnUpgradeFromVersionThree(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        upgradeAndGoBack(folder, Release.withVersion(3));
+    }
+
+    private static void upgradeAndGoBack(Path folder, Release earlier) throws Exception {
+        MixedCluster.run(folder, earlier, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
             List<MemberProcess> members = cluster.members();
             TwoUsers.add(cluster, members.getFirst());
             try (var clients = new Clients(cluster)) {
                 // If this build has a newer version, the way back ends with the upgrade of the last member.
-                boolean isNewer = THIS_BUILD.version() > last.version();
+                boolean isNewer = THIS_BUILD.version() > earlier.version();
                 List<MemberProcess> returning = isNewer ? members.subList(0, 2) : members;
                 roll(cluster, clients, returning, THIS_BUILD);
-                roll(cluster, clients, returning, last);
+                roll(cluster, clients, returning, earlier);
                 if (isNewer) {
                     roll(cluster, clients, members, THIS_BUILD);
-                    cluster.awaitVersion(last, THIS_BUILD);
+                    cluster.awaitVersion(earlier, THIS_BUILD);
                 }
                 clients.finish();
             }
