@@ -174,6 +174,8 @@ class PeerMessageTest {
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V2) <= 0);
             assertThat(tags(V3).contains(kind.tag())).as("%s in V3", kind.type())
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V3) <= 0);
+            assertThat(tags(V4).contains(kind.tag())).as("%s in V4", kind.type())
+                    .isEqualTo(kind.since().compareTo(ProtocolVersion.V4) <= 0);
         }
         assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
                 .hasSameElementsAs(RETIRED_AFTER_V1).isSubsetOf(PeerMessage.Tags.RETIRED);
