@@ -88,6 +88,21 @@ class HungMemberTest {
         });
     }
 
+    /** The successor cannot apply its first entry, so it refuses the change. Each refusal leaves an empty entry in the log. */
+    @Test
+    void removalDoesNotFloodASuccessorThatHasJustBegunToHang() {
+        long before = hosts.node(3, 1).status().last().index();
+        cluster.loses = parcel -> hosts.node(3, 1).status().last().index() > before + 100; // Ends a flood.
+
+        whileHung(2, 0, () -> {
+            hosts.node(1, 1).leaderPriorities(Map.of(3L, -1));
+
+            assertThat(cluster.result(hosts.node(1, 1).membership().remove(1)))
+                    .isInstanceOf(ChangeResult.Refused.class);
+            assertThat(hosts.node(3, 1).status().last().index() - before).isLessThan(20);
+        });
+    }
+
     @Test
     void leaderStaysIfAllMembersHang() {
         whileHung(2, 0, () -> whileHung(3, 0, () -> whileHung(1, 40, () -> {

@@ -161,7 +161,7 @@ public final class MembershipSteps {
     /**
      * Proposes a change, if one is needed, and waits for its result. If the leader still has an
      * earlier change in progress, or was just elected, this step proposes the change again for a
-     * limited time.
+     * limited time. It retries at most once in a tick, because each attempt adds an entry to the log.
      */
     static final class Change implements Step {
         private final Function<MembershipView, Optional<ConfChange>> change;
@@ -169,6 +169,7 @@ public final class MembershipSteps {
         private final long patienceTicks;
         private long lastTick = -1;
         private @Nullable CompletableFuture<MembershipResult> proposed;
+        private long retryTick = -1;
         private boolean removesThis;
 
         Change(Function<MembershipView, Optional<ConfChange>> change,
@@ -204,7 +205,10 @@ public final class MembershipSteps {
                     refused(ChangeRefusal.NOT_TAKEN, view, refused.reason().name());
                 case MembershipResult.Invalid invalid when invalid.mayRetry()
                         && view.nowTick() < lastTick -> {
-                    proposed = null;
+                    if (view.nowTick() > retryTick) {
+                        retryTick = view.nowTick();
+                        proposed = null;
+                    }
                     yield WAIT;
                 }
                 case MembershipResult.Invalid invalid ->
