@@ -256,7 +256,7 @@ public final class RaftHost implements AutoCloseable {
     /**
      * The lowest {@linkplain RaftHostBuilder#version version} of the program among the voters and learners of {@code group}. Do not
      * propose commands of a higher version yet. A member counts as version 1 until this host has heard from it. The result goes down if
-     * a member returns to an older program. Any thread.
+     * a member returns to an older program, but never below the version of a command that this member has applied. Any thread.
      *
      * @throws IllegalArgumentException if the group is not started
      */

@@ -9,6 +9,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
+import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +50,11 @@ public final class RaftHostBuilder {
     RaftHostBuilder(long clusterId, long memberId, Path directory) {
         if (memberId == 0) {
             throw new IllegalArgumentException("member id 0 means nobody");
+        }
+        if (Stamp.isStamp(memberId)) {
+            throw new IllegalArgumentException("member id " + Long.toHexString(memberId)
+                    + " is reserved, like all from " + Long.toHexString(Stamp.FIRST_ID) + " to "
+                    + Long.toHexString(Stamp.LAST_ID));
         }
         Objects.requireNonNull(directory, "directory");
         this.clusterId = clusterId;
@@ -280,10 +285,8 @@ public final class RaftHostBuilder {
                 Objects.requireNonNullElse(damagedLog, usual),
                 new HostSettings.Transport(network, listen, peerTls, peerCompression,
                         limits(snapshotBytesPerSecondMax)),
-                version, applyThreads, balancesLeaders, tracing, metrics, chosenLoops, chosenRandom,
-                machine -> machine instanceof SessionStateMachine<?> sessions
-                        ? Optional.of(sessions.setup().hosted())
-                        : Optional.empty());
+                version, applyThreads, balancesLeaders, tracing, metrics, chosenLoops,
+                chosenRandom);
     }
 
     private static TcpLimits limits(long snapshotBytesPerSecondMax) {

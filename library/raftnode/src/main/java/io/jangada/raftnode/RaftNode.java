@@ -63,7 +63,8 @@ public final class RaftNode<R> {
 
     /**
      * Proposes a command that only some versions of the program can apply. Refuses it as {@link DropReason#OLDER_VERSION} until all
-     * members have said that they know that version. Otherwise like {@link #propose(Bytes)}.
+     * members have said that they know that version. The first such command binds the group: later ones wait for no member, and a
+     * member with an older program stops with a {@link NewerVersionException}. Otherwise like {@link #propose(Bytes)}.
      *
      * @param version the first {@linkplain RaftHostBuilder#version version} that can apply the command
      * @throws IllegalArgumentException if the command is too large
@@ -99,7 +100,7 @@ public final class RaftNode<R> {
 
     /**
      * Completes once all members know {@code version}, as {@link RaftHost#lowestVersion} says. A member may still return to an older
-     * version later. The node loop completes the future.
+     * version, until the group has a command of this one. The node loop completes the future.
      *
      * @return true; or false if the group stops on this member before
      */

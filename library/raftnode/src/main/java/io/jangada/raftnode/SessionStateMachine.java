@@ -10,6 +10,7 @@ import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.sessions.ChangedRows;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionRows;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.SessionTable;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +34,8 @@ import java.util.Optional;
  * <p>The wrapped state machine gets one command at a time. If it has its own storage, it must be a {@link StagedStateMachine}, which stores
  * its state and the table in one atomic write.
  *
- * <p>If the group has run without sessions, call {@link #addedInVersion}.
+ * <p>If the group has run without sessions, call {@link #addedInVersion}. A state machine around this one must forward each call of
+ * {@link #isPersistent} on the caller's thread: the host finds the sessions by that call.
  *
  * <p>Threads: see {@link StateMachine}.
  *
@@ -47,7 +49,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
     /** The position of a state machine in memory, which does not see every entry. */
     private AppliedState at = AppliedState.NONE;
-    /** Whether the table equals the rows of a staged state machine. An idle group that has begun with sessions never reads them. */
+    /** Whether the table equals the rows of a staged state machine. */
     private boolean isLoaded;
 
     /**
@@ -76,7 +78,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     /**
      * Returns a state machine like this one, for a group that has run without sessions. It keeps that group's commands and snapshots, and
      * works beside members that have no sessions yet. {@linkplain #plain Plain} commands go on during the upgrade; sessions open once all
-     * members know {@code version}. Keep this call for the life of the group, and give its result directly to the host.
+     * members know {@code version}. Keep this call for the life of the group.
      *
      * @param version the first {@linkplain RaftHostBuilder#version version} of the program that has the sessions
      * @throws IllegalArgumentException if it is below 2
@@ -89,10 +91,6 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
     }
 
-    SessionSetup setup() {
-        return setup;
-    }
-
     /** Encodes a command that belongs to no session. Each proposal of it is applied. */
     public static Bytes plain(Bytes command) {
         return new SessionCommand.Plain(command).encode();
@@ -100,6 +98,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public boolean isPersistent() {
+        SessionSearch.reached(setup);
         return machine instanceof StagedStateMachine;
     }
 
@@ -115,20 +114,21 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public AppliedState recover() throws IOException {
+        SessionSearch.reached(setup);
         if (setup.isAdded() && !setup.isHosted()) {
-            throw new IllegalStateException(
-                    "give the result of addedInVersion directly to the host, without another state machine around it");
+            throw SessionSearch.hidden();
         }
         isLoaded = false;
         AppliedState recovered = machine.recover();
         if (recovered.index() > 0) {
-            loadIfAdded();
+            loadRows();
         }
         return recovered;
     }
 
     @Override
     public void initialize(AppliedState first) throws IOException {
+        SessionSearch.reached(setup);
         at = first;
         machine.initialize(first);
     }
@@ -276,10 +276,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public void restore(AppliedState state, InputStream in) throws IOException {
+        SessionSearch.reached(setup);
         at = state;
         unload();
         machine.restore(state, isPersistent() ? in : restoreTable(in));
-        loadIfAdded();
+        loadRows();
     }
 
     /** Returns the rest of the snapshot. */
@@ -295,9 +296,9 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         return in;
     }
 
-    /* The host must know at once whether the sessions have begun. */
-    private void loadIfAdded() throws IOException {
-        if (setup.isAdded() && machine instanceof StagedStateMachine<R> staged) {
+    /* The host must know at once whether the sessions have begun, and whether the table lacks its limits. */
+    private void loadRows() throws IOException {
+        if (machine instanceof StagedStateMachine<R> staged) {
             maybeLoad(staged);
             setup.publish(table);
         }
@@ -313,7 +314,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     public void restoreFiles(AppliedState state, Path directory) throws IOException {
         unload();
         machine.restoreFiles(state, directory);
-        loadIfAdded();
+        loadRows();
     }
 
     /** The table, followed by the state of the wrapped machine. */

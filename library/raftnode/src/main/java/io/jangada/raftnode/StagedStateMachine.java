@@ -42,8 +42,8 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
     void commit(EntryId last, Map<Bytes, Bytes> putRows, Set<Bytes> deletedRows) throws IOException;
 
     /**
-     * Gives the key and the value of each stored row to {@code rows}, in any order. The receiver keeps the bytes. Called before the first
-     * batch after a start or a restore.
+     * Gives the key and the value of each stored row to {@code rows}, in any order. The receiver keeps the bytes. Called once after a
+     * start or a restore, before the first batch.
      */
     void readSessionRows(BiConsumer<Bytes, Bytes> rows) throws IOException;
 

@@ -12,7 +12,7 @@ public interface StateComparison {
     /** By member, the CRC-32C of what {@link StateSnapshot#writeTo} writes. */
     Map<Long, Long> checksums();
 
-    /** The members without a checksum: they are down or too slow, or run another version of the program. */
+    /** The members without a checksum: they are down or too slow, run another version of the program, or wait for the limits of their sessions. */
     Set<Long> missing();
 
     /** The members that disagree with more than half of the checksums; all compared members if no checksum is so common. */

@@ -9,7 +9,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionSetup;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -66,20 +65,61 @@ class ChangedProgramTest {
     }
 
     @Test
-    void firstCallAfterAnIdleUpgradeLogsTheLimits() throws IOException {
+    void othersRepairAMemberThatHasReplayedWithTheWrongLimits() throws IOException {
+        Program program = new Program(false).withSessions(SessionLimits.DEFAULT).start(1, 2)
+                .withSessions(ONE).start(3);
+        long session = program.write(1, new SessionCommand.Open(1).encode()).index();
+        program.write(1, new SessionCommand.Open(1).encode());
+        try (LogLines log = new LogLines()) {
+            program.write(1, new SessionCommand.Call(session, 1, 1, 1, Bytes.utf8("a")).encode());
+            program.hosts.pause();
+            assertThat(log.beginningWith("calls of an earlier release have expired")).hasSize(1);
+        }
+        assertThat(program.lines(3)).isEmpty();
+
+        program.hosts.stop(3, 1);
+        program.hosts.host(3).discard(1);
+        program.hosts.host(3).start(program.config(GroupStart.JOIN, 1, 2, 3),
+                program.withSessions(SessionLimits.DEFAULT).machine(3));
+
+        program.assertAllHave("a");
+    }
+
+    @Test
+    void memberThatMissedTheLimitsInAnUpgradeDoesNotDiffer() throws IOException {
+        Program program = new Program(true).withSessions(SessionLimits.DEFAULT).start(1, 2, 3);
+        program.call(program.open(1), 1, "a");
+        program.hosts.pause();
+        stopWithoutLimits(program, 3);
+
+        program.hosts.host(3).start(program.config(GroupStart.NEW, 1, 2, 3), program.machine(3));
+        var atOnce = program.cluster.result(program.node(3).compareMembers(Hosts.WHILE));
+        program.hosts.pause();
+        var later = program.cluster.result(program.node(1).compareMembers(Hosts.WHILE));
+
+        assertThat(atOnce.differing()).isEmpty();
+        assertThat(later.differing()).isEmpty();
+        assertThat(later.missing()).isEmpty();
+    }
+
+    /* Release 11432c9b has no rows for the limits. */
+    private static void stopWithoutLimits(Program program, long id) throws IOException {
+        program.cluster.result(program.node(id).takeSnapshot());
+        program.hosts.stop(id, 1);
+        DiskJournal old = new DiskJournal(program.cluster.disk(id));
+        old.recover();
+        old.rows.keySet().removeIf(key -> key.longAt(0) == -1);
+        old.snapshot().persist();
+    }
+
+    @Test
+    void idleUpgradeLogsTheLimitsBeforeTheFirstCall() throws IOException {
         Program program = new Program(true).withSessions(SessionLimits.DEFAULT).start(1, 2, 3);
         Session<Integer> first = program.open(1);
         Session<Integer> second = program.open(1);
         program.hosts.pause();
         for (long id = 1; id <= 3; id++) {
-            program.cluster.result(program.node(id).takeSnapshot());
-            program.hosts.stop(id, 1);
-        }
-        for (long id = 1; id <= 3; id++) {
-            DiskJournal old = new DiskJournal(program.cluster.disk(id));
-            old.recover();
-            old.rows.keySet().removeIf(key -> key.longAt(0) == -1); // Release 11432c9b has no such rows.
-            old.snapshot().persist();
+            stopWithoutLimits(program, id);
         }
         program.start(1, 2).withSessions(ONE).start(3);
 
@@ -128,16 +168,19 @@ class ChangedProgramTest {
         program.wrapper = machine -> machine;
         assertThatIllegalArgumentException().isThrownBy(() -> program.restart(1))
                 .withMessageContaining("added later");
+        addSessions(program, 1);
+        program.assertAllHave(AMBIGUOUS);
     }
 
     @Test
     void logOfTheLastReleaseShowsThatItsGroupHadNoSessions() throws IOException {
         Program program = new Program(false).start(1, 2, 3);
-        program.write(1, Bytes.utf8("a"));
-        program.cluster.disk(1).delete(Path.of("/member/peers/1.bare"));
+        program.writeUnstamped(Bytes.utf8("a"));
 
         assertThatIllegalArgumentException().isThrownBy(() -> program.withSessions(ONE).restart(1))
-                .withMessageContaining("according to its log");
+                .withMessageContaining("use SessionStateMachine.addedInVersion");
+        addSessions(program, 1);
+        program.assertAllHave("a");
     }
 
     @ParameterizedTest
@@ -154,11 +197,13 @@ class ChangedProgramTest {
         program.start(3).hosts.pause();
 
         assertThat(program.problem(3, GroupProblem.FAILED))
-                .contains("the group has added sessions");
+                .contains("sessions that were added later");
         assertThat(program.lines(3)).isEmpty();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> program.node(3).propose(SessionSetup.MARK).join())
                 .withMessageContaining("reserved");
+        addSessions(program, 3);
+        program.assertAllHave("a");
     }
 
     @Test

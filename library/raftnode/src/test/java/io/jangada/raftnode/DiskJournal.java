@@ -17,10 +17,12 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -35,7 +37,8 @@ class DiskJournal implements StagedStateMachine<Integer> {
     private static final Path BULK_FILE = DIRECTORY.resolve("bulk");
 
     final List<String> lines = new ArrayList<>();
-    final Map<Bytes, Bytes> rows = new HashMap<>();
+    final Map<Bytes, Bytes> rows = new TreeMap<>(
+            Comparator.comparing(Bytes::toByteArray, Arrays::compare));
     /** The calls of restore and restoreFiles. */
     final List<String> restores = new ArrayList<>();
     boolean takesFiles = true;

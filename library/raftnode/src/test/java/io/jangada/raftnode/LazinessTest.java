@@ -39,6 +39,8 @@ class LazinessTest {
         leader = cluster.awaitLeader();
         follower = leader % 3 + 1;
         other = follower % 3 + 1;
+        // The first command has a stamp in place of its proposer, so each member applies it at once.
+        assertThat(cluster.propose(leader, "first")).isInstanceOf(ProposalResult.Applied.class);
         cluster.loops.runFor(Duration.ofSeconds(1));
         for (long id = 1; id <= 3; id++) {
             GroupInternals group = GroupInternals.of(cluster.node(id));
@@ -53,8 +55,9 @@ class LazinessTest {
         sent.clear();
     }
 
+    /** Without the first command. */
     private int applied(long member) {
-        return cluster.journal(member).lines().size();
+        return cluster.journal(member).lines().size() - 1;
     }
 
     private void propose(long member, String line, int count) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,6 +88,23 @@ final class Program {
 
     EntryId write(long id, Bytes command) {
         return ((ProposalResult.Applied<?>) cluster.result(node(id).propose(command))).id();
+    }
+
+    /** Logs {@code command} as a member of release 3589b6a5 would propose it, and returns its index. */
+    long writeUnstamped(Bytes command) {
+        long leader = node(1).status().leader();
+        node(leader).running().inbox().receive(new Message.Propose(leader % 3 + 1, leader,
+                List.of(new Command(0, 0, command).entry())));
+        hosts.pause();
+        return node(leader).status().applied();
+    }
+
+    void takeSnapshots(long... ids) {
+        hosts.pause();
+        for (long id : ids) {
+            cluster.result(node(id).takeSnapshot());
+        }
+        hosts.pause();
     }
 
     List<String> lines(long id) {

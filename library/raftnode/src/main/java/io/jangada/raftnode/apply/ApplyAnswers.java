@@ -66,7 +66,7 @@ public record ApplyAnswers<R>(Group group, GroupLoop loop, ApplyLoop applyLoop, 
 
     private void answer(Entry entry, R result) {
         Bytes sealed = entry.data();
-        if (Envelope.proposer(sealed) == group.memberId()) {
+        if (Envelope.mayBeOf(Envelope.proposer(sealed), group.memberId())) {
             proposer.commands().end(Envelope.sequence(sealed),
                     new ProposalResult.Applied<>(entry.id(), result));
         }

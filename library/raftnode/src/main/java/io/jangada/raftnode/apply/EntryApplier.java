@@ -12,6 +12,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
@@ -88,6 +89,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     private final ApplyLoop loop;
     private final GroupLimits limits;
     private final SkippedEntries skipped;
+    private final Agreement agreement;
     private final Listener<R> listener;
     private final Timeline timeline;
     private final Queue<Work> inbox = new ConcurrentLinkedQueue<>();
@@ -116,12 +118,13 @@ public final class EntryApplier<R> implements AppliedIndex {
     private volatile long applied;
 
     public EntryApplier(StateMachine<R> machine, ApplyLoop loop, GroupLimits limits, long applied,
-            SkippedEntries skipped, Listener<R> listener, Timeline timeline) {
+            SkippedEntries skipped, Agreement agreement, Listener<R> listener, Timeline timeline) {
         this.timeline = timeline;
         this.machine = machine;
         this.loop = loop;
         this.limits = limits;
         this.skipped = skipped;
+        this.agreement = agreement;
         this.listener = listener;
         this.applied = applied;
         reached = applied;
@@ -287,6 +290,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         if (entry.data().isEmpty()) {
             return; // Each leader begins its term with an empty entry.
         }
+        agreement.check(entry);
         int bodyBytes = entry.data().size() - Envelope.HEADER_BYTES;
         if (!commands.isEmpty() && (commands.size() >= limits.applyBatchCountMax()
                 || commandBytes + bodyBytes > limits.applyBatchBytesMax())) {
@@ -342,6 +346,9 @@ public final class EntryApplier<R> implements AppliedIndex {
         Invariant.check(count > 0 && count <= batch.size(), "the state machine must return one "
                 + "result for each applied command",
                 count, batch.size());
+        for (int i = begin; i < begin + count; i++) {
+            agreement.applied(commands.get(i));
+        }
         applied = commands.get(begin + count - 1).index();
         timeline.applied(applied);
         listener.applied(commands.subList(begin, begin + count), results);

@@ -69,7 +69,8 @@ public record Forwarded(long group, long member, Network network, Executor loop,
 
     private void tellRefused(long proposer, List<Entry> entries, RefusalReason reason) {
         List<Long> refused = entries.stream().flatMap(entry -> envelope(entry).stream())
-                .filter(one -> one.proposer() == proposer).map(Envelope::sequence).toList();
+                .filter(one -> Envelope.mayBeOf(one.proposer(), proposer)).map(Envelope::sequence)
+                .toList();
         for (int at = 0; at < refused.size(); at += ProposalsRefused.SEQUENCES_MAX) {
             tell(proposer, new ProposalsRefused(group, reason, refused.subList(at,
                     Math.min(refused.size(), at + ProposalsRefused.SEQUENCES_MAX))));
@@ -127,7 +128,9 @@ public record Forwarded(long group, long member, Network network, Executor loop,
      * Ends this member's proposals in {@code lost}, because there is no connection to the leader.
      */
     public void refuse(Message.Propose lost) {
-        lost.entries().forEach(entry -> envelope(entry).filter(one -> one.proposer() == member)
-                .ifPresent(one -> refuse(one.sequence(), DropReason.NO_LEADER)));
+        lost.entries()
+                .forEach(entry -> envelope(entry)
+                        .filter(one -> Envelope.mayBeOf(one.proposer(), member))
+                        .ifPresent(one -> refuse(one.sequence(), DropReason.NO_LEADER)));
     }
 }

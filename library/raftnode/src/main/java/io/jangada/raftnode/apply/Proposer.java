@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class Proposer<R> implements GroupPart {
+    /** 2^64 divided by the golden ratio. Its multiples are far apart. */
+    private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
+
     private final Group group;
     private final GroupLoop loop;
     private final Node node;
@@ -60,7 +63,9 @@ public final class Proposer<R> implements GroupPart {
         timeoutTicks = loop.ticksIn(group.config().proposalTimeout().toNanos());
         LongPredicate leadsIn = term -> core.term() == term && core.leader() == group.memberId();
         int countMax = group.config().limits().pendingProposalsMax();
-        commands = new PendingProposals<>(random.nextLong(), countMax, new ProposalEndings<>(),
+        // A stamped command names no proposer. So the members' numbers must differ, even if their generators have the same seed.
+        long firstSequence = random.nextLong() + SPREAD * group.memberId();
+        commands = new PendingProposals<>(firstSequence, countMax, new ProposalEndings<>(),
                 () -> group.status().leader(), core::term, leadsIn);
         changes = new PendingProposals<>(random.nextLong(), countMax, new ChangeEndings(),
                 () -> group.status().leader(), core::term, leadsIn);
@@ -72,10 +77,11 @@ public final class Proposer<R> implements GroupPart {
     /**
      * Proposes {@code command}, unless the caller has a {@code refusal} for it.
      *
+     * @param proposer see {@link Envelope#proposer()}
      * @param term the term in which this member must lead; 0 for any leader
      * @throws IllegalArgumentException if the command is too large
      */
-    public CompletableFuture<ProposalResult<R>> propose(Bytes command, long term,
+    public CompletableFuture<ProposalResult<R>> propose(Bytes command, long proposer, long term,
             Optional<DropReason> refusal) {
         requireNonNull(command, "command");
         if (command.size() > group.config().limits().proposalBytesMax()) {
@@ -87,7 +93,7 @@ public final class Proposer<R> implements GroupPart {
         long sequence = commands.nextSequence();
         var proposal = refusal.isPresent()
                 ? null
-                : commands.command(Envelope.seal(group.memberId(), sequence, command), sequence,
+                : commands.command(Envelope.seal(proposer, sequence, command), sequence,
                         future, loop.now() + timeoutTicks);
         if (proposal == null) {
             future.complete(new ProposalResult.Refused<>(refusal.orElse(DropReason.OVERLOADED),

@@ -7,6 +7,7 @@ import io.jangada.raftnode.apply.AppliedIndex;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.status.internal.StateChecksums;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -21,17 +22,23 @@ public final class OwnChecksum {
     private static final Logger LOGGER = Loggers.named("RaftNode");
 
     private final StateMachine<?> machine;
+    private final @Nullable SessionSetup sessions;
     private final EntryApplier<?> applier;
     private final ApplyLoop applyLoop;
     private final AtomicReference<@Nullable Request> waiting = new AtomicReference<>();
 
-    public OwnChecksum(StateMachine<?> machine, EntryApplier<?> applier, ApplyLoop applyLoop) {
+    public OwnChecksum(StateMachine<?> machine, @Nullable SessionSetup sessions,
+            EntryApplier<?> applier, ApplyLoop applyLoop) {
         this.machine = machine;
+        this.sessions = sessions;
         this.applier = applier;
         this.applyLoop = applyLoop;
     }
 
-    /** The result is empty if the state has passed {@code index}, or cannot be written. It never comes if the state does not get there. */
+    /**
+     * The result is empty if the state has passed {@code index}, cannot be written, or still waits for the limits of its sessions. It never
+     * comes if the state does not get there.
+     */
     CompletableFuture<OptionalLong> at(long index) {
         Request request = new Request(index);
         Request before = waiting
@@ -58,7 +65,8 @@ public final class OwnChecksum {
 
         @Override
         public void ready(long index) {
-            if (waiting.compareAndSet(this, null) && !isOver() && applier.index() == index) {
+            if (waiting.compareAndSet(this, null) && !isOver() && applier.index() == index
+                    && (sessions == null || !sessions.lacksLoggedLimits())) {
                 StateSnapshot state = machine.snapshot();
                 applyLoop.executeBeside(() -> checksum.complete(compute(state)));
             } else {

@@ -56,7 +56,7 @@ public final class Laziness {
         Bytes sealed = entry.data();
         Predicate<Bytes> command = mayWait;
         return entry.type() != EntryType.NORMAL || !Envelope.isSealed(sealed)
-                || Envelope.proposer(sealed) == member
+                || Envelope.mayBeOf(Envelope.proposer(sealed), member)
                 || (command != null && !command.test(Envelope.body(sealed)));
     }
 }

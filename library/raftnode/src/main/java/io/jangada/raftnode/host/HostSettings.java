@@ -12,6 +12,7 @@ import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
@@ -19,22 +20,15 @@ import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The options of {@code RaftHostBuilder}, which describes them. Immutable.
- *
- * @param sessionsOf finds the sessions of a state machine
- */
+/** The options of {@code RaftHostBuilder}, which describes them. Immutable. */
 public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
         Path snapshotDirectory, WalConfig wal, long logDiskBytesMax, DamagedLog damagedLog,
         Transport transport, int version, int applyThreads, boolean balancesLeaders,
-        boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random,
-        Function<StateMachine<?>, Optional<SessionSetup>> sessionsOf) {
+        boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
     public record Transport(@Nullable Network plugged, List<HostPort> listen, @Nullable PeerTls tls,
             Compression compression, TcpLimits limits) {}
@@ -53,7 +47,7 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
 
     @Nullable
     SessionSetup sessions(StateMachine<?> machine) {
-        return sessionsOf.apply(machine).orElse(null);
+        return SessionSearch.in(machine).orElse(null);
     }
 
     /** See {@link SessionSetup#standIn}. */

@@ -8,16 +8,15 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.recovery.LossScope;
-import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
@@ -231,19 +230,17 @@ public final class LifeCycle {
                     host.settings.identity(), host.snapshots, host.settings.random(), host.bursts)
                     .firstSnapshot(export);
             data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
-            return launch(config, machine);
+            RunningNode<R> node = launch(config, machine);
+            node.snapshots().agreement().save(first.id());
+            return node;
         });
     }
 
     private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
             throws IOException {
         long group = config.group();
-        SessionSetup sessions = host.settings.sessions(machine);
-        if (sessions != null || machine instanceof StagedStateMachine
-                || !new GuardedMachine<>(machine).isPersistent()) { // No sessions can wrap the others.
-            host.settings.sessionUse(group).check(sessions, data.stored(group),
-                    config.skippedEntries());
-        }
+        Agreement agreement = host.settings.sessionUse(group).check(machine,
+                host.settings.version(), data.stored(group), config.skippedEntries());
         inPlace(group).maybeFinish(config, machine);
         saveAddresses(config);
         boolean mayGoBack = Tombstone.of(data.stored(group)) != Tombstone.NONE
@@ -253,7 +250,7 @@ public final class LifeCycle {
             ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
                     host.bursts);
         }
-        RunningNode<R> node = new RunningNode<>(host, config, machine,
+        RunningNode<R> node = new RunningNode<>(host, config, machine, agreement,
                 (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
                 mayGoBack);
         groups.add(node);
@@ -327,6 +324,7 @@ public final class LifeCycle {
                 throw RecoveryInPlace.outdated(group);
             }
             settle(group);
+            plan.node().snapshots().agreement().save(plan.last());
             inPlace(group).decide(plan);
             return true;
         });

@@ -249,7 +249,7 @@ public final class OpenHost {
         if (node == null) {
             throw new IllegalArgumentException("group " + group + " is not started");
         }
-        return introductions.versions().lowest(node.group());
+        return node.versions().lowest();
     }
 
     public int version(long member) {

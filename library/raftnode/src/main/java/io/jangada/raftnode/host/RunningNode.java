@@ -34,6 +34,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.SupersededException;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.apply.ApplyAnswers;
 import io.jangada.raftnode.apply.ChangeEndings;
 import io.jangada.raftnode.apply.EntryApplier;
@@ -155,7 +156,7 @@ public final class RunningNode<R> {
      *
      * @param mayGoBack whether this member may join an earlier generation: see {@link Fence}
      */
-    RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine,
+    RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
             GroupRecovery.LogWriter marks, boolean mayGoBack) throws IOException {
         this.host = host;
         this.machine = machine;
@@ -173,7 +174,7 @@ public final class RunningNode<R> {
         peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);
         snapshots = new Snapshots(config, loop, guarded, peers, host.snapshots, host.snapshotSlots,
                 host.network(), host.nodeLoop, host.settings.loops().background(), host.bursts,
-                random);
+                random, agreement);
         storage = new GroupStorage(snapshots, host.slabs, config.limits().logBytesMax(),
                 host.logMemory, host.scheduler.newFlow());
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
@@ -208,16 +209,20 @@ public final class RunningNode<R> {
         gossip = new GossipGroup(voting, new Laziness(this::lazinessChanged), this::wasRemoved,
                 new SkippedEntries(config.skippedEntries(), host.settings.standIn(machine),
                         applied.index()));
-        versions = new KnownVersions(loop, () -> host.introductions.versions().lowest(group));
-        commands = new CommandGate<>(group, proposer, versions, new SessionClock(id, memberId,
-                limit -> host.introductions.clocks().isOwnAhead(group, limit),
-                sessions == null ? Duration.ZERO : sessions.limits().idleMax(), host.bursts),
+        versions = new KnownVersions(loop,
+                () -> Math.max(agreement.version(), host.introductions.versions().lowest(group)));
+        commands = new CommandGate<>(group, proposer, versions, agreement,
+                new SessionClock(id, memberId,
+                        limit -> host.introductions.clocks().isOwnAhead(group, limit),
+                        sessions == null ? Duration.ZERO : sessions.limits().idleMax(),
+                        host.bursts),
                 sessions);
 
         // Applying, sending, saving and reading.
         applyLoop = host.applyPool.newLoop(loop::isStopped, loop::fail);
         applier = new EntryApplier<>(guarded, applyLoop, config.limits(), applied.index(),
-                gossip.skipped(), new ApplyAnswers<>(group, loop, applyLoop, observers, storage,
+                gossip.skipped(), agreement,
+                new ApplyAnswers<>(group, loop, applyLoop, observers, storage,
                         snapshots, host.writer, voting, node, proposer),
                 timeline);
         applies = new LazyApplies(gossip.laziness(), memberId, applier);
@@ -241,7 +246,7 @@ public final class RunningNode<R> {
         // Checks of the program.
         isComparable = guarded.isComparable();
         comparisons = new Comparisons(group, loop, core, host.questions, observers,
-                new OwnChecksum(guarded, applier, applyLoop), host.settings.version());
+                new OwnChecksum(guarded, sessions, applier, applyLoop), host.settings.version());
         diagnosis = new Diagnosis(voting, core, health, host.peers, comparisons);
         var replays = new ReplayGuard(group, loop, log, gossip.skipped(),
                 () -> sessions == null ? 0 : sessions.configuredToIndex());
@@ -250,9 +255,6 @@ public final class RunningNode<R> {
                 List.of(sleep, outbox, applies, commands, proposer, reads, voting.rejoin(),
                         membership, versions, log, replays, comparisons, diagnosis));
         leadership.parts().forEach(all::add);
-        if (sessions != null && sessions.isAdded()) {
-            all.add(host.settings.sessionUse(id).watch(sessions, host.fileWork));
-        }
         parts = List.copyOf(all);
         peers.start(applied.confState(), group.members(), storage.durable().index());
         snapshots.countFrom(applied.index());

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
@@ -15,7 +16,9 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.snapshots.Snapshots;
@@ -31,6 +34,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +153,11 @@ public final class GroupRecovery {
                     + applied.last() + ", but the log ends at index "
                     + lastIndex + ": one of the two is an older copy");
         }
-        fill(storage, applied);
+        Agreement agreement = running == null ? null : running.agreement();
+        if (agreement != null) {
+            agreement.recovered(mark.id(), lastIndex);
+        }
+        fill(storage, applied, agreement);
         if (owesMark
                 && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
             rewrite(false, mark);
@@ -313,7 +321,8 @@ public final class GroupRecovery {
      * The storage must have the configuration at the last applied entry, because later changes are
      * applied again.
      */
-    private void fill(GroupStorage storage, AppliedState applied) throws IOException {
+    private void fill(GroupStorage storage, AppliedState applied, @Nullable Agreement agreement)
+            throws IOException {
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(
@@ -326,7 +335,24 @@ public final class GroupRecovery {
         storage.setHardState(new HardState(hardState.term(), hardState.vote(),
                 Math.max(hardState.commit(), applied.index())));
         while (storage.lastIndex() < lastIndex) {
-            storage.appendRecovered(stored.read(storage.lastIndex() + 1, PAGE_BYTES));
+            List<Entry> page = stored.read(storage.lastIndex() + 1, PAGE_BYTES);
+            if (agreement != null) {
+                replay(page, applied.index(), agreement);
+            }
+            storage.appendRecovered(page);
+        }
+    }
+
+    /* Refuses a program that does not fit a committed command. The apply loop never sees the commands that the state already has. */
+    private void replay(List<Entry> page, long appliedIndex, Agreement agreement) {
+        for (Entry entry : page) {
+            if (entry.index() <= Math.max(hardState.commit(), appliedIndex)
+                    && Envelope.isCommand(entry) && !config.skippedEntries().contains(entry.id())) {
+                agreement.check(entry);
+                if (entry.index() <= appliedIndex) {
+                    agreement.applied(entry);
+                }
+            }
         }
     }
 }

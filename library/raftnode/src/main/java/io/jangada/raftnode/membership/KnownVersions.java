@@ -21,6 +21,11 @@ public final class KnownVersions implements GroupPart {
         this.lowest = lowest;
     }
 
+    /** See {@code RaftHost.lowestVersion}. */
+    public int lowest() {
+        return lowest.getAsInt();
+    }
+
     public boolean areKnown(int version) {
         return lowest.getAsInt() >= version;
     }

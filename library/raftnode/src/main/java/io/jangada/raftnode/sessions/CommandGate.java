@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupPart;
@@ -31,17 +32,19 @@ public final class CommandGate<R> implements GroupPart {
     private final Group group;
     private final Proposer<R> proposer;
     private final KnownVersions versions;
+    private final Agreement agreement;
     private final SessionClock clock;
     private final @Nullable SessionSetup sessions;
-    private long limitsDueTick;
+    private long owingTicks;
     private boolean hasWarned;
 
     /** @param sessions null if the state machine has none */
     public CommandGate(Group group, Proposer<R> proposer, KnownVersions versions,
-            SessionClock clock, @Nullable SessionSetup sessions) {
+            Agreement agreement, SessionClock clock, @Nullable SessionSetup sessions) {
         this.group = group;
         this.proposer = proposer;
         this.versions = versions;
+        this.agreement = agreement;
         this.clock = clock;
         this.sessions = sessions;
     }
@@ -64,21 +67,29 @@ public final class CommandGate<R> implements GroupPart {
             throw new IllegalArgumentException("the command begins with the bytes "
                     + Long.toHexString(SessionCommand.MAGIC) + ", which are reserved for sessions");
         }
-        return proposer.propose(logged, term, refusal(needed, term));
+        return proposer.propose(logged,
+                agreement.proposer(group.memberId(), needed, SessionSetup.isMarked(logged)), term,
+                refusal(needed, term));
+    }
+
+    private CompletableFuture<ProposalResult<R>> refuse(Bytes command, DropReason reason) {
+        return proposer.propose(command, group.memberId(), 0, Optional.of(reason));
     }
 
     private Optional<DropReason> refusal(int version, long term) {
         if (term != 0 && (!group.leads() || group.status().term() != term)) {
             return Optional.of(DropReason.LEADER_CHANGED);
         }
-        return version > 1 && !versions.areKnown(version)
+        return version > agreement.version() && !versions.areKnown(version)
                 ? Optional.of(DropReason.OLDER_VERSION)
                 : group.status().refusal();
     }
 
     /** Opens a session at the time {@code millis}, and makes this member's limits those of the group. */
     public CompletableFuture<ProposalResult<R>> open(long millis) {
-        return unlessAhead(withLimits(new SessionCommand.Open(millis)), 1);
+        return sessions == null
+                ? CompletableFuture.failedFuture(SessionSearch.hidden())
+                : unlessAhead(withLimits(new SessionCommand.Open(millis)), 1);
     }
 
     /** Proposes a call or a renewal. The limits go first, unless this member knows that the log has some. */
@@ -89,14 +100,13 @@ public final class CommandGate<R> implements GroupPart {
         return proposeLimits().thenCompose(result -> switch (result) {
             case ProposalResult.Applied<R> ignored -> unlessAhead(command, version);
             case ProposalResult.Refused<R> refused -> CompletableFuture.completedFuture(refused);
-            case ProposalResult.Unknown<R> ignored ->
-                proposer.propose(command, 0, Optional.of(DropReason.NO_ANSWER));
+            case ProposalResult.Unknown<R> ignored -> refuse(command, DropReason.NO_ANSWER);
         });
     }
 
     private CompletableFuture<ProposalResult<R>> unlessAhead(Bytes command, int version) {
         return clock.isFarAhead()
-                ? proposer.propose(command, 0, Optional.of(DropReason.CLOCK_AHEAD))
+                ? refuse(command, DropReason.CLOCK_AHEAD)
                 : propose(command, version, 0);
     }
 
@@ -105,9 +115,7 @@ public final class CommandGate<R> implements GroupPart {
     }
 
     private Bytes withLimits(SessionCommand command) {
-        return (sessions == null
-                ? command
-                : new SessionCommand.WithLimits(command, sessions.limits())).encode();
+        return new SessionCommand.WithLimits(command, requireNonNull(sessions).limits()).encode();
     }
 
     /** The size of the largest encoded {@link SessionCommand}. */
@@ -129,13 +137,25 @@ public final class CommandGate<R> implements GroupPart {
             LOGGER.log(group.level(Level.WARNING, "calls of an earlier release have expired"),
                     "calls of an earlier release have expired by the configured "
                             + sessions.limits()
-                            + ": if that release ran with other limits, this member has lost calls; then set those limits again, and let the others repair it on an empty disk group="
+                            + ": if that release ran with other limits, this member lacks calls; then set those limits again."
+                            + " Keep its data, unless the other members are a majority and none of them has run with the wrong limits:"
+                            + " then they repair it after RaftHost.discard and a start with GroupStart.JOIN and an empty state machine group="
                             + group.id());
         }
-        if (sessions != null && sessions.isUsed() && !sessions.hasLoggedLimits()
-                && group.status().leader() != 0 && nowTick >= limitsDueTick) {
-            limitsDueTick = nowTick + 10L * group.config().electionTimeoutTicks();
+        // The first attempt waits too: this member may still find limits in the entries that it has missed.
+        long timeoutTicks = group.config().electionTimeoutTicks();
+        owingTicks = owesLimits() ? owingTicks + 1 : 0;
+        if (owingTicks % (10 * timeoutTicks) == timeoutTicks) {
             CompletableFuture<?> unusedEnd = proposeLimits();
         }
+    }
+
+    private boolean owesLimits() {
+        return sessions != null && sessions.lacksLoggedLimits() && group.status().leader() != 0;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return !owesLimits();
     }
 }

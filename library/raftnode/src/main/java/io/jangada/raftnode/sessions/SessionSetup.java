@@ -50,8 +50,8 @@ public final class SessionSetup {
         return addedVersion > 0;
     }
 
-    /** Records that a host has found this object, which it cannot behind another state machine. */
-    public SessionSetup hosted() {
+    /** Records that a host has found this object. */
+    SessionSetup hosted() {
         isHosted = true;
         return this;
     }
@@ -62,8 +62,8 @@ public final class SessionSetup {
 
     /** Publishes the facts about {@code table}. */
     public void publish(SessionTable table) {
-        isUsed = table.isUsed();
         hasLoggedLimits = table.hasLoggedLimits();
+        isUsed = table.isUsed();
     }
 
     boolean isUsed() {
@@ -72,6 +72,11 @@ public final class SessionSetup {
 
     boolean hasLoggedLimits() {
         return hasLoggedLimits;
+    }
+
+    /** Whether the table has sessions, but has applied no entry with limits. Its stored form may then differ from the other members'. */
+    public boolean lacksLoggedLimits() {
+        return isUsed && !hasLoggedLimits;
     }
 
     /** Records that a replay of the entries up to {@code index} would depend on the configured limits. */

@@ -6,25 +6,31 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
+import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.CommandBatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the entries and snapshots of sessions that were added later away from a state machine that would take them for its own. Such a
- * member has joined with the program from before the sessions. Immutable.
+ * member has joined with the program from before the sessions. Also refuses sessions that a wrapper hides. Immutable.
  *
+ * @param hasSessions whether the host has found sessions in {@code machine}
  * @param <R> the result of a command
  */
-public record UnmarkedMachine<R>(StateMachine<R> machine) implements StateMachine<R> {
+public record UnmarkedMachine<R>(StateMachine<R> machine,
+        boolean hasSessions) implements StateMachine<R> {
     /** Wraps {@code machine}, unless it knows {@link SessionSetup#MARK}. */
     public static <R> StateMachine<R> of(StateMachine<R> machine, @Nullable SessionSetup sessions) {
-        return sessions != null && sessions.isAdded() ? machine : new UnmarkedMachine<>(machine);
+        return sessions != null && sessions.isAdded()
+                ? machine
+                : new UnmarkedMachine<>(machine, sessions != null);
     }
 
     @Override
@@ -34,12 +40,17 @@ public record UnmarkedMachine<R>(StateMachine<R> machine) implements StateMachin
                 : batch.stream().map(Command::data).anyMatch(SessionSetup::isMarked)) {
             throw refusal();
         }
-        return machine.apply(batch);
+        List<R> results = machine.apply(batch);
+        if (!hasSessions && !results.isEmpty() && results.getFirst() instanceof SessionAnswer) {
+            throw SessionSearch.hidden(); // The wrapper calls them on another thread.
+        }
+        return results;
     }
 
     @Override
     public void restore(AppliedState at, InputStream in) throws IOException {
-        machine.restore(at, SessionSetup.unlessMarked(in).orElseThrow(UnmarkedMachine::refusal));
+        InputStream bare = SessionSetup.unlessMarked(in).orElseThrow(UnmarkedMachine::refusal);
+        SessionSearch.refuseHidden(() -> machine.restore(at, bare));
     }
 
     private static IllegalStateException refusal() {
@@ -64,12 +75,14 @@ public record UnmarkedMachine<R>(StateMachine<R> machine) implements StateMachin
 
     @Override
     public AppliedState recover() throws IOException {
-        return machine.recover();
+        List<AppliedState> recovered = new ArrayList<>(1);
+        SessionSearch.refuseHidden(() -> recovered.add(machine.recover()));
+        return recovered.getFirst();
     }
 
     @Override
     public void initialize(AppliedState first) throws IOException {
-        machine.initialize(first);
+        SessionSearch.refuseHidden(() -> machine.initialize(first));
     }
 
     @Override

@@ -13,10 +13,13 @@ import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.SnapshotProgress;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.peers.GroupPeers;
@@ -31,6 +34,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -95,6 +99,7 @@ public final class Snapshots implements SnapshotSource {
     private final GroupLoop loop;
     private final LogLevels levels;
     private final GroupPeers peers;
+    private final Agreement agreement;
     private final long snapshotCount;
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
@@ -136,12 +141,13 @@ public final class Snapshots implements SnapshotSource {
      */
     public Snapshots(GroupConfig config, GroupLoop loop, StateMachine<?> machine, GroupPeers peers,
             SnapshotDirectory directory, SnapshotSlots slots, Network network, EventLoop nodeLoop,
-            Executor background, LogLevels levels, RandomGenerator random) {
+            Executor background, LogLevels levels, RandomGenerator random, Agreement agreement) {
         group = config.group();
         snapshotCount = config.snapshotCount();
         this.levels = levels;
         this.loop = loop;
         this.peers = peers;
+        this.agreement = agreement;
         this.slots = slots;
         isPersistent = machine.isPersistent();
         store = directory.store();
@@ -167,6 +173,11 @@ public final class Snapshots implements SnapshotSource {
     public AppliedState recoverFiles(StateMachine<?> machine, AppliedState held, EntryId mark)
             throws IOException {
         return sets == null ? held : sets.recover(machine, held, mark);
+    }
+
+    /** The agreement that these snapshots preserve. Any thread. */
+    public Agreement agreement() {
+        return agreement;
     }
 
     /** Attaches the group. Before that, its recovery has already used this object. */
@@ -203,8 +214,11 @@ public final class Snapshots implements SnapshotSource {
         Set<Long> members = peers.present();
         SendableSnapshot newest = outgoing.newest();
         if (newest != null && isEnough(newest.at(), firstIndex - 1, members)) {
+            List<Member> roster = new ArrayList<>(peers.roster());
+            agreement.ofSnapshot()
+                    .ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
             return new Snapshot(newest.at().last(), newest.at().confState(),
-                    MemberAddresses.encode(peers.roster(),
+                    MemberAddresses.encode(roster,
                             newest instanceof OutgoingFiles ? Manifest.OFFERED : Bytes.EMPTY));
         }
         makeFile();
@@ -330,6 +344,7 @@ public final class Snapshots implements SnapshotSource {
      */
     private void write(StateSnapshot state, boolean fileWanted, @Nullable FileSets target) {
         try (state) {
+            agreement.save(state.at().last());
             if (isPersistent) {
                 Meters.Meter persisting = meters.begin(Step.PERSISTING, state.at().index());
                 try (persisting) {
@@ -431,6 +446,12 @@ public final class Snapshots implements SnapshotSource {
      *     made from it beside the current one; the received part is then deleted
      */
     public SnapshotSink receive(SnapshotOffer offer) throws IOException {
+        try {
+            agreement.offered(offer.header().snapshot());
+        } catch (IllegalArgumentException | NewerVersionException wrongProgram) {
+            loop.fail(wrongProgram);
+            throw new IOException("this member's program cannot read the snapshot", wrongProgram);
+        }
         return incoming.receive(offer, isPersistent && owner().applied() > 0);
     }
 

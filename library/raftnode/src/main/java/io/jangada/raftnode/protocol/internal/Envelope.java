@@ -2,7 +2,9 @@
 package io.jangada.raftnode.protocol.internal;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.EntryType;
 import io.jangada.raftnode.NewerVersionException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -14,7 +16,7 @@ import java.util.Optional;
  * format byte, the proposer's ID, and a sequence number that this proposer uses only once, even
  * over restarts. Immutable.
  *
- * @param proposer the member that proposed the command
+ * @param proposer the member that proposed the command, or the command's {@link Stamp}
  * @param sequence the proposer's number for this proposal
  * @param body the command, or the context of a change of membership
  */
@@ -46,6 +48,15 @@ public record Envelope(long proposer, long sequence, Bytes body) {
     /** Whether {@code bytes} are an envelope of a known format. All members decide this alike. */
     public static boolean isSealed(Bytes bytes) {
         return bytes.size() >= HEADER_BYTES && bytes.at(0) == FORMAT;
+    }
+
+    public static boolean isCommand(Entry entry) {
+        return entry.type() == EntryType.NORMAL && isSealed(entry.data());
+    }
+
+    /** Whether an envelope that names {@code proposer} may come from {@code member}. With a stamp, only the sequence number tells. */
+    public static boolean mayBeOf(long proposer, long member) {
+        return proposer == member || Stamp.isStamp(proposer);
     }
 
     /**

@@ -1,0 +1,28 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.protocol.internal;
+
+/** How a group's commands and snapshots relate to sessions. A {@link Stamp} stores the ordinal. */
+public enum CommandForm {
+    /** The group has no sessions. */
+    BARE,
+    /** The group has had sessions from its start. */
+    SESSIONS,
+    /** The group has begun bare, and has used sessions later. */
+    ADDED_SESSIONS;
+
+    /** Whether a program of this form can apply commands of the form {@code logged}. */
+    public boolean reads(CommandForm logged) {
+        return this == logged || (this == ADDED_SESSIONS && logged == BARE);
+    }
+
+    /** The error for a program that cannot apply the commands of {@code group}, which have this form. */
+    public IllegalArgumentException refusal(long group) {
+        return new IllegalArgumentException("group " + group + " has run " + switch (this) {
+            case BARE -> "without sessions: to add them, use SessionStateMachine.addedInVersion";
+            case SESSIONS ->
+                "with sessions from its start: keep its SessionStateMachine, without addedInVersion, and let any wrapper forward isPersistent";
+            case ADDED_SESSIONS ->
+                "with sessions that were added later: keep its SessionStateMachine, with addedInVersion";
+        } + " (according to its log)");
+    }
+}

@@ -1,0 +1,63 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.sessions;
+
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.loops.GuardedMachine;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a {@code SessionStateMachine} behind the state machines that a program has put around it. An existing wrapper would not forward a
+ * new method. So the host calls a method that it does forward, and the sessions report to the search of the calling thread. Thread-safe.
+ */
+public final class SessionSearch {
+    private static final ThreadLocal<@Nullable SessionSearch> CURRENT = new ThreadLocal<>();
+
+    private @Nullable SessionSetup found;
+
+    /** A call of a state machine. */
+    interface Call<E extends Exception> {
+        void make() throws E;
+    }
+
+    private SessionSearch() {}
+
+    /** The sessions that {@link StateMachine#isPersistent} of {@code machine} reaches. */
+    public static Optional<SessionSetup> in(StateMachine<?> machine) {
+        return during(new GuardedMachine<>(machine)::isPersistent).map(SessionSetup::hosted);
+    }
+
+    /** Makes {@code call}, and throws if it reaches sessions that {@link #in} has missed. */
+    static void refuseHidden(Call<IOException> call) throws IOException {
+        if (during(call).filter(sessions -> !sessions.isHosted()).isPresent()) {
+            throw hidden();
+        }
+    }
+
+    /** Tells the search of this thread, if there is one, that its call has reached {@code sessions}. */
+    public static void reached(SessionSetup sessions) {
+        SessionSearch search = CURRENT.get();
+        if (search != null && search.found == null) {
+            search.found = sessions;
+        }
+    }
+
+    /** The error for sessions that the host has not found. It could not log their limits. */
+    public static IllegalStateException hidden() {
+        return new IllegalStateException(
+                "another state machine hides the SessionStateMachine from the host: let it forward each call of isPersistent, on the caller's thread");
+    }
+
+    private static <E extends Exception> Optional<SessionSetup> during(Call<E> call) throws E {
+        SessionSearch outer = CURRENT.get(); // A state machine may start another group.
+        SessionSearch search = new SessionSearch();
+        CURRENT.set(search);
+        try {
+            call.make();
+            return Optional.ofNullable(search.found);
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+}
