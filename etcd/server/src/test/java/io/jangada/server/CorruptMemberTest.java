@@ -14,6 +14,7 @@ import io.jangada.api.etcd.AlarmType;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.etcd.WatchCreateRequest;
@@ -82,6 +83,15 @@ class CorruptMemberTest {
             assertThat(MaintenanceGrpc.newBlockingStub(cluster.channel(2))
                     .status(StatusRequest.getDefaultInstance()).getErrorsList())
                     .contains("memberID:" + Long.toUnsignedString(corrupt) + " alarm:CORRUPT ");
+
+            cluster.stop(2);
+            Files.move(cluster.directory(2), folder.resolve("away"));
+            cluster.start(2, PERIODIC);
+            await(() -> refusesAsCorrupt(cluster, 2));
+            var ignored = MaintenanceGrpc.newBlockingStub(cluster.channel(0))
+                    .alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setMemberID(corrupt).setAlarm(AlarmType.CORRUPT).build());
+            assertThirdHasPuts(cluster, 1);
         }
     }
 
@@ -158,6 +168,10 @@ class CorruptMemberTest {
             await(() -> serves(cluster, 0));
             put(cluster, 0);
             assertThat(alarms(cluster, 1)).isEmpty();
+
+            Files.move(cluster.directory(2), folder.resolve("away"));
+            cluster.startAll(INITIAL);
+            assertThirdHasPuts(cluster, 2);
         }
     }
 
@@ -188,6 +202,14 @@ class CorruptMemberTest {
             }
             assertThat(alarms(cluster, 0)).isEmpty();
         }
+    }
+
+    private static void assertThirdHasPuts(ThreeMembers cluster, int count) {
+        await(() -> serves(cluster, 2));
+        var stored = KVGrpc.newBlockingStub(cluster.channel(2))
+                .range(RangeRequest.newBuilder().setKey(KEY).build()).getKvs(0);
+        assertThat(stored.getValue()).isEqualTo(RIGHT);
+        assertThat(stored.getVersion()).isEqualTo(count);
     }
 
     private static long entriesWithoutRevision(ThreeMembers cluster) {

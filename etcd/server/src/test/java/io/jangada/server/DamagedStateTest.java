@@ -9,6 +9,7 @@ import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.directory.DirectoryMove;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,6 +85,52 @@ class DamagedStateTest {
         assertThatThrownBy(() -> EtcdServer.start(config)).isInstanceOf(StartException.class)
                 .hasMessageContaining("this member began alone: restore a backup");
         assertThat(directory.resolve("member/db.corrupt")).doesNotExist();
+    }
+
+    @Tag("thorough")
+    @Test
+    void memberWithADamagedIdentityGetsAllWritesOnceItsDirectoryIsMovedAway() throws Exception {
+        try (var cluster = new ThreeMembers(folder)) {
+            begin(cluster, 20);
+            Files.writeString(cluster.directory(2).resolve("member/identity"), "damaged");
+            Files.writeString(cluster.directory(2).resolve("member/identity.copy"), "damaged");
+            assertThatThrownBy(() -> cluster.startAll(OFF))
+                    .hasMessageContaining("accept writes, move the data directory away");
+
+            cluster.put(0, key(21), VALUE);
+            Files.move(cluster.directory(2), folder.resolve("away"));
+            cluster.startAll(OFF);
+
+            awaitAll(cluster, 21);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void memberThatVotesAgainNeedsNoneOfTheStatesThatItHasSetAside() throws Exception {
+        try (var cluster = new ThreeMembers(folder)) {
+            begin(cluster, 20);
+            for (int round = 0; round < 2; round++) {
+                damage(cluster.directory(2), "CURRENT", "MANIFEST");
+                cluster.startAll(OFF);
+                cluster.stop(2);
+            }
+
+            for (String name : List.of("member/db.corrupt", "member/db.2.corrupt")) {
+                assertThat(cluster.directory(2).resolve(name)).isNotEmptyDirectory();
+                DirectoryMove.delete(cluster.directory(2).resolve(name));
+            }
+            cluster.startAll(OFF);
+
+            awaitAll(cluster, 20);
+        }
+    }
+
+    private static void awaitAll(ThreeMembers cluster, int count) {
+        await(cluster, key(count));
+        for (int i = 1; i <= count; i++) {
+            assertThat(cluster.get(2, key(i))).isEqualTo(VALUE);
+        }
     }
 
     /** Puts {@code count} keys, stops all members, and makes the third member's state durable. */

@@ -4,8 +4,8 @@ package io.jangada.raftnode;
 /**
  * The reason why a group stops on a member that starts it as a new group ({@link GroupStart#NEW})
  * with empty directories, although the group already exists without this member. If the member went
- * on, there would be two groups with one number. To let the member join, start the group with empty
- * directories and {@link GroupStart#JOIN}, and let the group's leader add the member.
+ * on, there would be two groups with one number. To let the member join, {@linkplain RaftHost#destroy destroy}
+ * the group here, start it with {@link GroupStart#JOIN} and an empty state, and let the group's leader add the member.
  */
 public final class AlreadyBegunException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class AlreadyBegunException extends IllegalStateException {
     public AlreadyBegunException(long member, long group, long peer) {
         super("group " + group + " already exists, without member "
                 + Long.toHexString(member) + ", as member " + Long.toHexString(peer)
-                + " reports: empty the directories of this member, start the group with "
-                + "GroupStart.JOIN, and let the group's leader add the member");
+                + " reports: destroy this group on this host, start it with "
+                + "GroupStart.JOIN and an empty state, and let the group's leader add the member");
     }
 }

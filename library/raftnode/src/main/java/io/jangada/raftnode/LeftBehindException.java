@@ -5,7 +5,8 @@ package io.jangada.raftnode;
  * The reason why a group stops on a member that led it alone: the group has other members, and they
  * have continued without this one. This happens if the member's data directory was emptied, or is a
  * copy from before the others were added. The writes that the member accepted alone are not part of
- * the group. To let it return, start it with empty directories and {@link GroupStart#JOIN}.
+ * the group. {@linkplain RaftNode#export Export} them if you need them. Then {@linkplain RaftHost#destroy destroy} the group here, and start it
+ * with {@link GroupStart#JOIN} and an empty state.
  */
 public final class LeftBehindException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -16,8 +17,9 @@ public final class LeftBehindException extends RuntimeException {
     public LeftBehindException(long member, long group, Member leader) {
         super("member " + Long.toHexString(member) + " led group " + group + " alone, but the "
                 + "group has other members, led by " + Long.toHexString(leader.id()) + ": the "
-                + "data directory was emptied, or is an old copy. Empty it, and let the "
-                + "member join the group again");
+                + "data directory was emptied, or is an old copy. Export the group here if you need"
+                + " the writes that it accepted alone. Then destroy this group on this host, and"
+                + " start it with GroupStart.JOIN and an empty state");
         this.leader = leader;
     }
 

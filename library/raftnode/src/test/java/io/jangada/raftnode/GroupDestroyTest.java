@@ -152,7 +152,7 @@ class GroupDestroyTest {
         hosts.destroy(1, 1);
 
         assertThatIOException().isThrownBy(() -> hosts.start(1, config(1, NEW, 1), kept))
-                .withMessageContaining("delete that state");
+                .withMessageContaining("move that state away");
 
         hosts.begin(1, 1);
         hosts.write(1, 1, "new");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -147,6 +148,19 @@ final class Hosts {
         cluster.loops.runUntil(() -> journal(id, group).lines().equals(List.of(lines)),
                 Cluster.LONG);
         assertThat(journal(id, group).lines()).containsExactly(lines);
+    }
+
+    /** Exports the group, and restores the export in a cluster of its own. */
+    List<String> exportedLines(long id, long group) throws IOException {
+        Path export = Path.of("/backup/export");
+        cluster.result(node(id, group).export(export));
+        Hosts other = new Hosts(0);
+        other.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/member"));
+        RaftHost host = other.open(1);
+        other.cluster.disk(1).putBack(export, cluster.disk(id));
+        Journal restored = new Journal();
+        host.startFrom(export, config(group, GroupStart.NEW, 1), restored);
+        return restored.lines();
     }
 
     void done(CompletableFuture<ChangeResult> change) {

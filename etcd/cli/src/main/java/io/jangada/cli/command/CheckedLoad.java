@@ -55,7 +55,7 @@ final class CheckedLoad {
         if (etcd.kv().range(RangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end())
                 .setLimit(1).build()).getKvsCount() > 0) {
             throw CommandFailure.invalidInput("prefix " + GoText.quoted(prefix)
-                    + " has keys. Delete with 'etcdctl del --prefix " + prefix + "' first");
+                    + " has keys, which this command would delete: choose another --prefix");
         }
     }
 

@@ -21,7 +21,8 @@ final class PeerSkips {
     /** Users' log settings may name this logger. */
     private static final Logger LOGGER = System.getLogger(Introductions.class.getName());
     private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the wrong member has"
-            + " made a snapshot since, start it with empty directories and GroupStart.JOIN";
+            + " made a snapshot since, stop the group there. If the others still commit writes,"
+            + " discard it there, and start it with GroupStart.JOIN and an empty state";
 
     private final Groups<GossipGroup> groups;
     private final GroupFilter skipping = new GroupFilter(

@@ -191,7 +191,8 @@ public final class LifeCycle {
         if (stored.lastIndex() > 0) {
             throw new IllegalArgumentException(
                     "this host has generation " + Generations.of(stored.hardState().term())
-                            + " of group " + stored.group() + ": destroy it first");
+                            + " of group " + stored.group() +
+                            ": use another group number, or export that generation and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
             data.destroy(stored.group());
@@ -222,7 +223,7 @@ public final class LifeCycle {
             if (groups.runs(group) || hasReached(data.stored(group), 0)) {
                 throw new IllegalArgumentException(
                         "group " + group + " has begun on this host: call"
-                                + " start to continue it, or use an empty directory");
+                                + " start to continue it, or give the export another group number");
             }
             SnapshotMark first = new NewGroup(config,
                     new GuardedMachine<>(

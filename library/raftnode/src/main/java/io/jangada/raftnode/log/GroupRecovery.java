@@ -184,7 +184,7 @@ public final class GroupRecovery {
             throw new IOException("group " + config.group() + " is in "
                     + Generations.describe(Generations.range(hardState.term()))
                     + ", but the state machine has the state of " + Generations.describe(range)
-                    + ": delete that state");
+                    + ": move that state away, and start with an empty one");
         }
     }
 
@@ -270,7 +270,8 @@ public final class GroupRecovery {
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || config.members().size() == 1) {
             throw new IOException(flaw + ". The group has no other member that could repair "
-                    + "this one: restore all of its directories from one backup");
+                    + "this one: keep its files, and put back the state or the log that is missing."
+                    + " If that is gone, restore a backup in a new place");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one");

@@ -73,7 +73,7 @@ final class EtcdGuard {
             if (name.startsWith(TWIN) || isMark(name)) {
                 throw CommandFailure.error("the source has the role "
                         + GoText.quoted(role.getName())
-                        + ", but a move to etcd needs such names for itself: delete that role");
+                        + ", but a move to etcd needs such names for itself: give that role another name");
             }
             if (!name.equals(ROOT) && !readOnly(role).equals(role)) {
                 writers.add(name);

@@ -190,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         Path directory = dataDir.resolve("member");
         if (!hasMember(dataDir) && new FileDisk().exists(dataDir.resolve(RESTORING))) {
             throw new StartException("data directory " + dataDir + " has an unfinished restore:"
-                    + " run it again, or delete " + RESTORING + " there");
+                    + " run it again");
         }
         if (!hasMember(dataDir) && Files.isDirectory(directory) && !hasNoMember(directory)) {
             throw new StartException("data directory " + dataDir
@@ -211,8 +211,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static String lines(TextCopies file) throws IOException, StartException {
         return file.load().orElseThrow(() -> new StartException(file.path()
-                + " is damaged, and so is its copy: restore the member from a backup, or"
-                + " remove it from the cluster and add it again"));
+                + " is damaged, and so is its copy: if the other members accept writes, move the"
+                + " data directory away, and start again. Otherwise keep it, and restore a backup"));
     }
 
     private static Identity identity(TextCopies file, Beginning beginning)

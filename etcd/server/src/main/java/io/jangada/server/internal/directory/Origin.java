@@ -26,7 +26,7 @@ public final class Origin {
     private static final byte SNAPSHOT_FORMAT = 1;
     private static final byte ETCD_FORMAT = 2;
     private static final String CURE = "; stop the members that have the wrong data. To let one of"
-            + " them join the others, start it with an empty data directory";
+            + " them join the others, move its data directory away, and start it again";
 
     /** The result of a meeting with a peer. */
     public sealed interface Meeting {}

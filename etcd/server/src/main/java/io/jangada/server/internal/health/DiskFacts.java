@@ -81,7 +81,8 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
                     + " has set aside data that was damaged or outdated: "
                     + setAside.getFirst()
                     + (setAside.size() == 1 ? "" : " and " + (setAside.size() - 1) + " more"),
-                    "Its log says why; check the disk. Once the member votes again, delete *.corrupt and *.damaged."));
+                    "Its log says why; check the disk. Once the member votes again and you miss no writes,"
+                            + " delete *.corrupt and *.damaged."));
         }
         return found;
     }

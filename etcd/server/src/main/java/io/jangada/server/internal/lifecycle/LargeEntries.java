@@ -50,7 +50,7 @@ final class LargeEntries {
         hasWarned = true;
         Loggers.SERVER
                 .warn("an entry of the log was admitted for a larger heap: if this member runs"
-                        + " out of memory, give it more, or start it with an empty data directory while"
-                        + " all other members run limit-bytes={}", bytesMax);
+                        + " out of memory, give it more, or move its data directory away while"
+                        + " the others accept writes without it limit-bytes={}", bytesMax);
     }
 }

@@ -107,8 +107,9 @@ final class StateRepair {
             throws StartException {
         if (isAlone(peerUrls)) {
             throw new StartException("the state is damaged, and this member began alone:"
-                    + " restore a backup, or, if others joined since, remove this member"
-                    + " and add it again (" + damaged.getMessage() + ")", damaged);
+                    + " restore a backup in a new directory, and keep this one. If others joined since"
+                    + " and accept writes, remove this member and add it again instead ("
+                    + damaged.getMessage() + ")", damaged);
         }
     }
 
@@ -241,7 +242,7 @@ final class StateRepair {
     void refused() {
         ending.leave(new StartException("member " + Long.toHexString(identity.memberId())
                 + " found data inconsistency with peers: it does not serve; start it with"
-                + " --corrupt-member-rebuild and without the initial check, or with an empty data"
-                + " directory, to get the state of the other members"));
+                + " --corrupt-member-rebuild and without the initial check, or move its data"
+                + " directory away while the others accept writes, to get their state"));
     }
 }

@@ -152,6 +152,23 @@ class EtcdRollbackTest {
         EtcdFiles.TOGETHER.extract(folder);
 
         assertRefused(job.etcd().config(folder), "move one of them away");
+
+        Files.move(folder.resolve("data/member"), folder.resolve("away"));
+        job.run(folder);
+        job.check(folder);
+    }
+
+    @Test
+    void logOfAnEarlierRollbackIsRefusedUntilItIsMovedAway() throws Exception {
+        Rollback job = new Rollback(EtcdFiles.APART);
+        job.prepare(folder);
+        Path earlier = Files.createDirectory(folder.resolve("log/wal/member.jangada"));
+        Files.createFile(earlier.resolve("0000000000000001.wal"));
+        assertRefused(job.etcd().config(folder), "an earlier rollback: move it away");
+
+        Files.move(earlier, folder.resolve("away"));
+        job.run(folder);
+        job.check(folder);
     }
 
     @Tag("thorough")

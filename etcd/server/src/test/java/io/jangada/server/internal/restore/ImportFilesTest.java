@@ -107,6 +107,9 @@ class ImportFilesTest {
         Files.createFile(folder.resolve("log/wal").resolve(name));
 
         assertRefused(EtcdFiles.APART, "is left from an earlier import");
+
+        Files.move(folder.resolve("log/wal").resolve(name), folder.resolve("away"));
+        new Import(EtcdFiles.APART, false).check(folder);
     }
 
     private void assertRefused(EtcdFiles etcd, String why) throws Exception {

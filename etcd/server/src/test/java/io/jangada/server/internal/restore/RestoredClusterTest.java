@@ -62,6 +62,32 @@ class RestoredClusterTest {
     }
 
     @Test
+    void twoClustersBecomeOneAndABackupHasTheOthersWrites() throws Exception {
+        try (Machines machines = new Machines(folder, 1)) {
+            machines.serve(0);
+            machines.put(0, "a", "common");
+            machines.add(1, 0, false);
+            machines.stop(0, 1);
+            ForcedCluster.begin(machines.config(0));
+            ForcedCluster.begin(machines.config(1));
+            machines.serve(0, 1);
+            machines.put(0, "b", "chosen");
+            machines.put(1, "b", "given up");
+
+            machines.stop(1);
+            Path backup = machines.save(1);
+            Files.move(machines.config(1).dataDir(), folder.resolve("away"));
+            machines.add(1, 0, false);
+
+            assertThat(machines.values(1)).containsExactly("common", "chosen");
+            machines.stop(0, 1);
+            machines.restore(backup, 0);
+            machines.serve(0);
+            assertThat(machines.values(0)).containsExactly("common", "given up");
+        }
+    }
+
+    @Test
     void memberThatIsRestoredBesideTheOldOnesIsNotRepaired() throws Exception {
         Path file = snapshot();
         try (Machines machines = new Machines(folder, 3)) {
