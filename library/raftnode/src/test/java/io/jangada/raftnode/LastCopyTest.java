@@ -54,8 +54,9 @@ class LastCopyTest {
         assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).containsExactly(9L);
     }
 
-    @Test
-    void droppedOnlyVoterKeepsItsSnapshotAndCanExportIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void droppedOnlyVoterKeepsItsSnapshotAndCanExportIt(boolean isAsListed) throws IOException {
         shrinkToOne();
         write(LINES);
         hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
@@ -63,7 +64,9 @@ class LastCopyTest {
 
         assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1), 1))
                 .hasMessageContaining("may be the last copy");
-        hosts.start(1, config(1, NEW, 1, 2, 3));
+        hosts.start(1, isAsListed
+                ? Hosts.options(hosts.host(1).groups().getFirst().config())
+                : config(1, NEW, 1, 2, 3));
         hosts.pause();
 
         assertThat(hosts.node(1, 1).status().votes()).isFalse();

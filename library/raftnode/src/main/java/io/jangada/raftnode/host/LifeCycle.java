@@ -191,8 +191,8 @@ public final class LifeCycle {
         if (stored.lastIndex() > 0) {
             throw new IllegalArgumentException(
                     "this host has generation " + Generations.of(stored.hardState().term())
-                            + " of group " + stored.group() +
-                            ": use another group number, or export that generation and destroy it first");
+                            + " of group " + stored.group()
+                            + ": use another group number, or export that generation and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
             data.destroy(stored.group());
@@ -303,7 +303,7 @@ public final class LifeCycle {
             host.lossScope.begin(group);
         }
         if (isGone && host.memberFile.has(group) && config.members().size() == 1
-                && !host.storedMembers.hadOthers(group)) {
+                && !host.storedMembers.hadOthers(group) && !data.remains().isDropped(stored)) {
             data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group

@@ -105,7 +105,8 @@ public final class LossCheck {
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
             group.loop().fail(new IllegalStateException("group " + group.id()
                     + " can never elect a leader among the configured members: all have discarded or lost"
-                    + " its data. If it has moved to other hosts, start it with GroupStart.JOIN. To begin it"
+                    + " its data. If only the states are missing, put them back, and export the group."
+                    + " If it has moved to other hosts, start it with GroupStart.JOIN. To begin it"
                     + " again, empty, destroy it on each host, and then start it with GroupStart.NEW"));
         }
     }
