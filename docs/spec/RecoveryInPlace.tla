@@ -57,11 +57,12 @@ Admits(lineage, gen) == IF Cardinality(Standing(lineage)) > 1 /\ "rival" \in Gua
 (* Fence.incoming. *)
 Hears(m, from) == Runs(m) /\ Admits(known[m], Gen(from)) /\ (Gen(m) = Gen(from) \/ "range" \notin Guards)
 
+(* Each generation begins with a leader, and then has up to TermMax elections or moves. *)
 Init ==
     /\ term = [m \in Members |-> 0]
     /\ log = [m \in Members |-> <<>>]
     /\ commit = [m \in Members |-> 0]
-    /\ role = [m \in Members |-> "follower"]
+    /\ role = [m \in Members |-> IF m = 2 THEN "leader" ELSE "follower"]
     /\ voters = [m \in Members |-> Members]
     /\ known = [m \in Members |-> {}]
     /\ stopped = {} /\ acked = {} /\ reports = {}

@@ -117,16 +117,38 @@ class RecoverySpecTest {
                 .contains("Invariant " + claim + " is violated");
     }
 
-    @Test
-    void recoveryInPlaceLosesOnlyWhatItReports() throws Exception {
-        assertThat(check("RecoveryInPlace", model("RecoveryInPlace.cfg"))).contains(HOLDS);
+    /** The first model has rivals, and the second one elections and moves. */
+    @ParameterizedTest
+    @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1"})
+    void recoveryInPlaceLosesOnlyWhatItReports(String bounds) throws Exception {
+        assertThat(check("RecoveryInPlace", with(model("RecoveryInPlace.cfg"), bounds)))
+                .contains(HOLDS);
     }
 
     @ParameterizedTest
-    @CsvSource({"tail, TheReportIsTrue", "best, NoSurvivorKnewMore", "range, OneHistoryAGeneration",
-        "rank, OneHistoryAGeneration", "record, FencedMembersStayStopped"})
-    void recoveryInPlaceNeedsEachGuard(String guard, String broken) throws Exception {
-        String model = model("RecoveryInPlace.cfg").replaceFirst("INVARIANTS .*",
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @ValueSource(strings = {"LogMax = 2", "TermMax = 1, LogMax = 2, RecoveriesMax = 1"})
+    void largerRecoveriesInPlaceAreSafe(String bounds) throws Exception {
+        recoveryInPlaceLosesOnlyWhatItReports(bounds);
+    }
+
+    /** Each of these models is a part of one that holds with all guards. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            tail;   RecoveriesMax = 1;                          TheReportIsTrue
+            best;   LogMax = 2, RecoveriesMax = 1;              NoSurvivorKnewMore
+            range;  TermMax = 1, LogMax = 2, RecoveriesMax = 1; OneHistoryAGeneration
+            rank;   LogMax = 2;                                 OneHistoryAGeneration
+            above;  RecoveriesMax = 2;                          ARecoveryServes
+            relay;  TermMax = 1, RecoveriesMax = 1;             ConnectedHostsHaveOneHistory
+            record; RecoveriesMax = 1;                          FencedMembersStayStopped
+            rival;  RecoveriesMax = 2;                          NoHostGuesses
+            join;   TermMax = 1, RecoveriesMax = 1;             ConnectedHostsHaveOneHistory
+            copy;   RecoveriesMax = 1;                          ARecoveryServes
+            """)
+    void recoveryInPlaceNeedsEachGuard(String guard, String bounds, String broken)
+            throws Exception {
+        String model = with(model("RecoveryInPlace.cfg"), bounds).replaceFirst("INVARIANTS .*",
                 "INVARIANTS " + broken);
         assertThat(check("RecoveryInPlace", without(model, guard)))
                 .contains("Invariant " + broken + " is violated");
