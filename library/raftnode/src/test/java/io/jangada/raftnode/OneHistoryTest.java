@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.network.LoopbackHub;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +29,7 @@ class OneHistoryTest {
     private static final long GROUP = 1;
     private static final Path EXPORT = Path.of("/export");
     private static final Path RECORD = Path.of("/member/wal/recoveries");
+    private static final WalConfig WAL = new WalConfig(1 << 16, 1 << 14, 1 << 15);
 
     private final Hosts hosts = new Hosts(5);
     private final Cluster cluster = hosts.cluster;
@@ -147,6 +152,7 @@ class OneHistoryTest {
         restart(2, 3);
         hosts.destroy(GROUP, 1, 2, 3);
         start(1, 2, 3);
+        cluster.loops.runFor(Cluster.LONG);
         assertThat(problems(1)).contains("RaftHost.create with generation " + next);
 
         for (long id = 1; id <= 3; id++) {
@@ -308,16 +314,24 @@ class OneHistoryTest {
         hosts.awaitLines(1, GROUP, "first", "new");
     }
 
+    @Test
+    void groupRecoveredFromACopyServesIfOldMembersReturnBeforeItStarts() throws IOException {
+        recoverFromACopy();
+        crash(1);
+        hosts.open(1);
+        hosts.begin(GROUP + 1, 1);
+
+        restart(2, 3);
+        start(1);
+
+        hosts.write(1, GROUP, "new");
+        hosts.awaitLines(1, GROUP, "first", "new");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void oldMembersDoNotStopAGroupRecoveredFromACopy(boolean joinsAtOnce) throws IOException {
-        MemoryDisk copy = cluster.disk(1).afterCrash();
-        crash(1);
-        restart(1);
-        crash(1, 2, 3, 4, 5);
-        cluster.disks.put(1L, copy);
-        restart(1);
-        recover(1);
+        recoverFromACopy();
 
         hosts.open(2);
         if (!joinsAtOnce) {
@@ -329,6 +343,41 @@ class OneHistoryTest {
 
         hosts.write(1, GROUP, "new");
         hosts.awaitLines(2, GROUP, "first", "new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void survivorWithoutItsSnapshotExpectsARepairOnlyFromRealMembers(boolean hasGrown)
+            throws IOException {
+        crash(2, 3);
+        recover(1);
+        hosts.write(1, GROUP, "new");
+        if (hasGrown) {
+            add(1, 4, 5);
+        }
+        crash(1);
+        Path snapshots = Path.of("/member/snap");
+        moveFiles(snapshots, Path.of("/away"));
+
+        if (!hasGrown) {
+            assertThatThrownBy(() -> restart(1)).hasMessageContaining("no other member");
+            crash(1);
+            moveFiles(Path.of("/away"), snapshots);
+        }
+        restart(1);
+
+        hosts.awaitLines(1, GROUP, "first", "new");
+    }
+
+    private void moveFiles(Path from, Path to) throws IOException {
+        MemoryDisk disk = cluster.disk(1);
+        disk.createDirectories(to);
+        for (String name : disk.list(from)) {
+            disk.link(from.resolve(name), to.resolve(name));
+            disk.delete(from.resolve(name));
+        }
+        disk.syncDirectory(from);
+        disk.syncDirectory(to);
     }
 
     /** The log of an earlier release has the recovery only in its terms. */
@@ -343,6 +392,23 @@ class OneHistoryTest {
         restart(2, 3);
 
         assertFenced("another member has recovered", 2, 3);
+    }
+
+    @Test
+    void memberThatAnEarlierReleaseHasFencedStaysStoppedAndCanRecover() throws IOException {
+        crash(1, 2, 3);
+        try (Wal wal = Wal.openLazily(cluster.disk(2), Path.of("/member/wal"), WAL,
+                new WalIdentity(7, 2), Runnable::run)) {
+            wal.append(GROUP, new HardState(Generations.recoveredStart(1).term() + 1, 0,
+                    wal.group(GROUP).hardState().commit()), List.of());
+            wal.force();
+        }
+
+        restart(2, 3);
+
+        assertFenced("as generation 1", 2, 3);
+        assertThat(recover(2).abandonedGenerations()).containsExactly(1);
+        hosts.awaitLines(2, GROUP, "first");
     }
 
     @Test
@@ -406,6 +472,16 @@ class OneHistoryTest {
         return plan;
     }
 
+    private void recoverFromACopy() throws IOException {
+        MemoryDisk copy = cluster.disk(1).afterCrash();
+        crash(1);
+        restart(1);
+        crash(1, 2, 3, 4, 5);
+        cluster.disks.put(1L, copy);
+        restart(1);
+        recover(1);
+    }
+
     private void add(long leader, long... ids) throws IOException {
         for (long id : ids) {
             hosts.start(id, Hosts.config(GROUP, GroupStart.JOIN, leader, id));
@@ -436,7 +512,7 @@ class OneHistoryTest {
         cluster.result(node(id).export(EXPORT));
         Journal journal = new Journal();
         RaftHost host = RaftHost.builder(99, id, Path.of("/restored")).disk(cluster.disk(id))
-                .wal(new WalConfig(1 << 16, 1 << 14, 1 << 15)).loops(cluster.loops)
+                .wal(WAL).loops(cluster.loops)
                 .network(new LoopbackHub().join(id, Runnable::run)).open();
         host.startFrom(EXPORT, Hosts.config(GROUP, GroupStart.NEW, id), journal);
         cluster.result(host.closeAsync());

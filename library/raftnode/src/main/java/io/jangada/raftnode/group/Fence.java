@@ -89,6 +89,11 @@ public final class Fence {
                 : new SupersededException(group.id(), known.newest()));
     }
 
+    /** Whether a recovery has begun this member's generation or a later one. The configured members then need not have the group. */
+    public boolean followsRecovery() {
+        return lineage.reaches(group.status().term());
+    }
+
     /** Explains why a member whose log ends at {@code last} has begun no group, if a recovery is the reason. */
     public Optional<String> explainWait(EntryId last) {
         Lineage known = lineage;

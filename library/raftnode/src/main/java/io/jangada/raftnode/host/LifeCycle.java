@@ -16,6 +16,7 @@ import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.UnmarkedMachine;
@@ -301,7 +302,7 @@ public final class LifeCycle {
         } else if (stored.lastIndex() == 0) {
             host.lossScope.begin(group);
         }
-        if (isGone && host.memberFile.has(group) && config.members().size() == 1
+        if (isGone && host.memberFile.has(group) && OnlyVoter.isByConfig(config)
                 && !host.storedMembers.hadOthers(group)) {
             data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(host.settings.memberId())

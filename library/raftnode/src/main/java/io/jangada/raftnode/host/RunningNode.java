@@ -177,7 +177,7 @@ public final class RunningNode<R> {
         storage = new GroupStorage(snapshots, host.slabs, config.limits().logBytesMax(),
                 host.logMemory, host.scheduler.newFlow());
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
-                host.writer, host.memberFile, host.bursts)
+                memberId, host.writer, host.memberFile, host.bursts)
                 .recover(storage, snapshots);
         AppliedState applied = recovered.applied();
         EntryId end = new EntryId(storage.durable().term(), storage.lastIndex());

@@ -17,6 +17,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.FairScheduler;
@@ -79,7 +80,7 @@ public final class GroupRecovery {
      */
     public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
 
-    private record Host(WalWriter writer, Losses losses, LogLevels levels) {}
+    private record Host(long memberId, WalWriter writer, Losses losses, LogLevels levels) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -98,9 +99,9 @@ public final class GroupRecovery {
 
     /** For a group that starts on an open host. */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, WalWriter writer, Losses losses, LogLevels levels) {
+            LogWriter marks, long memberId, WalWriter writer, Losses losses, LogLevels levels) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(writer, losses, levels));
+                new Host(memberId, writer, losses, levels));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -268,7 +269,8 @@ public final class GroupRecovery {
      * @throws IOException if the group has no other member
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
-        if (host == null || config.members().size() == 1) {
+        if (host == null || OnlyVoter.isByConfig(config)
+                || (held.index() <= lastIndex && OnlyVoter.isByLog(host.memberId(), stored))) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: restore all of its directories from one backup");
         }

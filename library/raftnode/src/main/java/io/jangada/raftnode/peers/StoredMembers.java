@@ -6,6 +6,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,9 +41,15 @@ public final class StoredMembers {
         return file(group).read().stream().anyMatch(one -> one.id() != peers.memberId());
     }
 
-    /** Whether this member was the only voter of {@code group} when its addresses were written last. */
-    public boolean votesAlone(long group) {
-        return file(group).isOfOnlyVoter();
+    /** Whether the disk shows that this member is the only voter of a stored group. Only the file tells of removals after the log's mark. */
+    public boolean votesAlone(StoredGroup log) {
+        List<Long> written = file(log.group()).read().stream().map(Member::id).toList();
+        try {
+            return OnlyVoter.is(peers.memberId(), ConfState.ofVoters(written))
+                    || OnlyVoter.isByLog(peers.memberId(), log);
+        } catch (IOException noProof) {
+            return false;
+        }
     }
 
     /** The IDs of the members of a stored group, whose log begins with {@code marked}. The book has their addresses afterwards. */

@@ -99,7 +99,7 @@ public final class LossCheck {
                         .map(peer -> ledger.lastReport(peer, group.id()))
                         .allMatch(report -> report.loss() != null
                                 && !Generations.isPastStart(report.durable()))
-                && group.members().size() > 1;
+                && group.members().size() > 1 && !group.fence().followsRecovery();
         if (!isHopeless) {
             withoutDataTicks.remove(group.id());
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -30,7 +30,7 @@ public final class LossScope {
     private final LossMark mark;
     private final Executor walLoop;
     private final Supplier<List<StoredGroup>> stored;
-    private final LongPredicate votesAlone;
+    private final Predicate<StoredGroup> votesAlone;
     /** The groups that did not exist before this run. */
     private final Set<Long> newGroups = ConcurrentHashMap.newKeySet();
 
@@ -43,7 +43,7 @@ public final class LossScope {
      * @param votesAlone whether this member is the only voter of a stored group; may block
      */
     public LossScope(MemberFile file, LossMark mark, Executor walLoop,
-            Supplier<List<StoredGroup>> stored, LongPredicate votesAlone) {
+            Supplier<List<StoredGroup>> stored, Predicate<StoredGroup> votesAlone) {
         this.file = file;
         this.mark = mark;
         this.walLoop = walLoop;
@@ -104,9 +104,9 @@ public final class LossScope {
 
     /* No other member could repair an only voter. */
     private void coverStoredGroups(Set<Long> started) {
-        stored.get().stream().filter(log -> log.lastIndex() > 0).map(StoredGroup::group)
-                .filter(group -> !started.contains(group) && covers(group) && !file.has(group)
-                        && !votesAlone.test(group))
+        stored.get().stream().filter(log -> log.lastIndex() > 0 && !started.contains(log.group())
+                && covers(log.group()) && !file.has(log.group()) && !votesAlone.test(log))
+                .map(StoredGroup::group)
                 .forEach(file::add);
     }
 

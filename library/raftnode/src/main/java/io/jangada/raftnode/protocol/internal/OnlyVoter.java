@@ -1,15 +1,49 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.protocol.internal;
 
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
 import java.util.List;
 
 /** Decides whether a member is its group's only voter. Such a member commits without messages, and nobody can repair it. */
 public final class OnlyVoter {
+    private static final long PAGE_BYTES = 1 << 20;
+
     private OnlyVoter() {}
 
     /** Whether {@code member} alone votes in {@code members}. Learners do not count. */
     public static boolean is(long member, ConfState members) {
         return !members.isJoint() && members.voters().equals(List.of(member));
+    }
+
+    /** Whether the log shows that {@code member} alone votes: at its mark, and no entry adds a voter. Blocks while it reads. */
+    public static boolean isByLog(long member, StoredGroup log) throws IOException {
+        if (!is(member, log.mark().confState())) {
+            return false;
+        }
+        List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
+        while (!page.isEmpty()
+                && page.stream().noneMatch(OnlyVoter::addsVoter)) {
+            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
+        }
+        return page.isEmpty();
+    }
+
+    private static boolean addsVoter(Entry entry) {
+        return entry.type() != EntryType.NORMAL
+                && ConfChangeCodec.decode(entry.type(), entry.data()).stream()
+                        .flatMap(change -> change.changes().stream())
+                        .anyMatch(step -> step.type() == ConfChangeType.ADD_NODE);
+    }
+
+    /** Whether the program names no other member. That may be outdated, so it only justifies the refusal of a start without data. */
+    public static boolean isByConfig(GroupConfig config) {
+        return config.members().size() == 1;
     }
 }
