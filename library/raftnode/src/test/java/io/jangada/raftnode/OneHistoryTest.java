@@ -54,7 +54,10 @@ class OneHistoryTest {
             crash(1);
         }
 
-        restart(2, 3);
+        hosts.open(2);
+        hosts.open(3);
+        hosts.begin(GROUP + 1, 2, 3, 4, 5); // A host with several groups asks only their members about them.
+        start(2, 3);
 
         assertFenced("another member has recovered", 2, 3);
         hosts.write(4, GROUP, "new");

@@ -102,10 +102,11 @@ public final class LossScope {
         }, this::setMark);
     }
 
-    /* No other member could repair an only voter. */
+    /* No other member could repair an only voter. But a log without entries may come from a split that this run has replayed. */
     private void coverStoredGroups(Set<Long> started) {
         stored.get().stream().filter(log -> log.lastIndex() > 0 && !started.contains(log.group())
-                && covers(log.group()) && !file.has(log.group()) && !votesAlone.test(log))
+                && covers(log.group()) && !file.has(log.group())
+                && !(hasEntries(log) && votesAlone.test(log)))
                 .map(StoredGroup::group)
                 .forEach(file::add);
     }
