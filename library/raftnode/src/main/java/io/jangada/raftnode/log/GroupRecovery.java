@@ -20,6 +20,7 @@ import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.FairScheduler;
@@ -83,7 +84,7 @@ public final class GroupRecovery {
      */
     public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
 
-    private record Host(WalWriter writer, Losses losses, LogLevels levels) {}
+    private record Host(long memberId, WalWriter writer, Losses losses, LogLevels levels) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -102,9 +103,9 @@ public final class GroupRecovery {
 
     /** For a group that starts on an open host. */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, WalWriter writer, Losses losses, LogLevels levels) {
+            LogWriter marks, long memberId, WalWriter writer, Losses losses, LogLevels levels) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(writer, losses, levels));
+                new Host(memberId, writer, losses, levels));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -276,7 +277,8 @@ public final class GroupRecovery {
      * @throws IOException if the group has no other member
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
-        if (host == null || config.members().size() == 1) {
+        if (host == null || OnlyVoter.isByConfig(config)
+                || (held.index() <= lastIndex && OnlyVoter.isByLog(host.memberId(), stored))) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep its files, and put back the state or the log that is missing."
                     + " If that is gone, restore a backup in a new place");
