@@ -14,6 +14,7 @@ import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,21 @@ class LossScopeTest {
     }
 
     @Test
+    void adviceForAnOnlyVoterWithoutItsLogKeepsTheOtherGroups() throws IOException {
+        Path backup = Path.of("/backup.export");
+        hosts.begin(2, 1);
+        hosts.write(1, 2, "b");
+        hosts.cluster.result(hosts.node(1, 2).export(backup));
+        loseAndRepairFirstGroup(1, Loss.LOG);
+
+        assertThatIOException().isThrownBy(() -> hosts.begin(2, 1))
+                .withMessageContaining("Keep the directories, and restore the group");
+
+        assertThat(restoreInNewDirectories(1, backup)).containsExactly("b");
+        hosts.awaitLines(1, 1, "a");
+    }
+
+    @Test
     void groupThatBeganAloneAndHasGrownRepairsItsFounder() throws IOException {
         hosts.begin(2, 1);
         hosts.write(1, 2, "kept");
@@ -382,12 +398,16 @@ class LossScopeTest {
 
         hosts.awaitLines(3, 2, "first");
         hosts.awaitLines(3, 1, "a");
-        Journal rival = new Journal();
-        RaftHost.builder(8, 9, Path.of("/other")).disk(hosts.cluster.disk(2))
+        assertThat(restoreInNewDirectories(2, export)).containsExactly("rival");
+    }
+
+    private List<String> restoreInNewDirectories(long id, Path export) throws IOException {
+        Journal restored = new Journal();
+        RaftHost.builder(8, 9, Path.of("/other")).disk(hosts.cluster.disk(id))
                 .wal(new WalConfig(1 << 16, 1 << 14, 1 << 15)).loops(hosts.cluster.loops)
                 .network(new LoopbackHub().join(9, Runnable::run)).open()
-                .startFrom(export, Hosts.config(2, GroupStart.NEW, 9), rival);
-        assertThat(rival.lines()).containsExactly("rival");
+                .startFrom(export, Hosts.config(2, GroupStart.NEW, 9), restored);
+        return restored.lines();
     }
 
     private void splitAtNextCommand(long id, long... voters) {
