@@ -45,6 +45,7 @@ class LastCopyTest {
         write(lines);
         dropLog();
 
+        assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).containsExactly(1L, 9L);
         hosts.startStored(1);
 
         hosts.awaitLines(1, 1, lines);
