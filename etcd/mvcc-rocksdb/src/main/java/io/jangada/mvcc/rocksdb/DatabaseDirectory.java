@@ -36,7 +36,7 @@ import org.rocksdb.RocksIterator;
  * its other files. Belongs to the thread that opens the database.
  */
 final class DatabaseDirectory {
-    private static final String CURRENT = "CURRENT";
+    static final String CURRENT = "CURRENT";
     private static final String DEFAULT = text(RocksDB.DEFAULT_COLUMN_FAMILY);
     private static final String META = Table.META.name().toLowerCase(Locale.ROOT);
     /**

@@ -189,7 +189,7 @@ public final class RocksBackend implements Backend {
             resources.addFirst(handles.getFirst());
             opened = true;
             return new RocksBackend(database, handles.subList(1, handles.size()),
-                    List.copyOf(resources), new RocksFailures(corrupt),
+                    List.copyOf(resources), new RocksFailures(directory, corrupt),
                     new DiskRoom(room, ROOM_RETRY_MILLIS,
                             new DiskSpace(directory, SHORT_FACTOR * limits.writeBuffersBytes()),
                             bytes -> stallMillis(database, bytes)),

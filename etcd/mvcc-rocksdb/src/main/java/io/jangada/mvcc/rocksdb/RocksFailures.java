@@ -5,7 +5,9 @@ import io.jangada.mvcc.backend.BackendException;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
@@ -14,9 +16,10 @@ import org.rocksdb.Status;
 /**
  * Classifies the failures of RocksDB. Thread-safe.
  *
+ * @param directory of the open database
  * @param corrupt receives each failure that means damaged files
  */
-record RocksFailures(Consumer<CorruptBackendException> corrupt) {
+record RocksFailures(Path directory, Consumer<CorruptBackendException> corrupt) {
     /**
      * RocksDB's text for a missing file, in the language of this process. Its Java API has no code
      * for that.
@@ -27,12 +30,12 @@ record RocksFailures(Consumer<CorruptBackendException> corrupt) {
      */
     private static final Pattern NOT_KNOWN = Pattern
             .compile("unsupported|not supported|unknown tag");
-    /** RocksDB also uses the code for damage if it cannot examine a table. It then quotes each error in a line, with these words. */
-    private static final String IO_ERROR = "IO error";
 
     /** Creates the exception for the failed {@code action}. Reports it if it means damage. */
     BackendException failure(String action, RocksDBException failed) {
-        if (isDamage(failed.getStatus())) {
+        // If the whole volume is away, a missing file proves nothing.
+        if (isDamage(failed.getStatus())
+                && Files.exists(directory.resolve(DatabaseDirectory.CURRENT))) {
             CorruptBackendException damaged = new CorruptBackendException(action, failed);
             corrupt.accept(damaged);
             return damaged;
@@ -84,8 +87,7 @@ record RocksFailures(Consumer<CorruptBackendException> corrupt) {
         }
         String said = String.valueOf(status.getState());
         return switch (status.getCode()) {
-            case Corruption -> !NOT_KNOWN.matcher(said).find() && said.lines()
-                    .noneMatch(line -> line.contains(IO_ERROR) && !line.contains(NOT_THERE));
+            case Corruption -> !NOT_KNOWN.matcher(said).find();
             case IOError -> said.contains(NOT_THERE);
             default -> false;
         };

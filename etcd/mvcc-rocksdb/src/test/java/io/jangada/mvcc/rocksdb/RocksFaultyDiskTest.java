@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,12 +110,7 @@ final class RocksFaultyDiskTest {
      */
     @Test
     void aTableThatVanishesIsDamage() throws IOException {
-        try (RocksBackend backend = open(folder)) {
-            for (int i = 0; i < 60; i++) {
-                write(backend, i);
-                backend.persist();
-            }
-        }
+        writeManyTables();
         try (RocksBackend backend = open(folder)) {
             try (Stream<Path> files = Files.list(folder.resolve("db"))) {
                 for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
@@ -132,6 +128,33 @@ final class RocksFaultyDiskTest {
             }
             assertThat(missed).isPositive();
         }
+    }
+
+    @Test
+    void aVolumeThatIsAwayIsNoDamage() throws IOException {
+        writeManyTables();
+        try (RocksBackend backend = open(folder)) {
+            Path away = Files.move(folder.resolve("db"), folder.resolve("away"));
+            assertThatThrownBy(() -> hasAll(backend)).isExactlyInstanceOf(BackendException.class);
+            assertThat(damage).isEmpty();
+            Files.move(away, folder.resolve("db"));
+        }
+        try (RocksBackend backend = open(folder)) {
+            assertThat(hasAll(backend)).isTrue();
+        }
+    }
+
+    private void writeManyTables() {
+        try (RocksBackend backend = open(folder)) {
+            for (int i = 0; i < 60; i++) {
+                write(backend, i);
+                backend.persist();
+            }
+        }
+    }
+
+    private static boolean hasAll(RocksBackend backend) {
+        return IntStream.range(0, 60).allMatch(i -> has(backend, i));
     }
 
     private LoopDisk disk(long memoryBytes) throws Exception {
