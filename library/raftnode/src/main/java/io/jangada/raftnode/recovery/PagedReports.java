@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,6 +57,11 @@ public final class PagedReports {
     private final SequencedSet<Long> asking = new LinkedHashSet<>();
     /** By peer, the groups about which it reports, although it is no member. */
     private final Map<Long, Set<Long>> outside = new HashMap<>();
+    /**
+     * The groups about which such a peer has stopped reporting. They withdraw only at the end of this second: two hosts may each be outside
+     * the other's group, and would echo a report and a withdrawal for ever.
+     */
+    private final Set<Long> deserted = new TreeSet<>();
 
     public PagedReports(Peers table, MemberFile file, Groups<VotingGroup> groups, LossCheck check,
             PromiseLedger ledger) {
@@ -131,7 +137,9 @@ public final class PagedReports {
         }
         boolean isOutside = ledger.of(peer).reports(id)
                 && !known.group().members().contains(peer);
-        if (isOutside != outside(peer).contains(id)) {
+        if (!isOutside && outside(peer).remove(id)) {
+            deserted.add(id);
+        } else if (isOutside && !outside(peer).contains(id)) {
             share(known.group(), known.urgent());
         } else if (asking.contains(id) && known.peers().contains(peer)) {
             sender(peer).report(known.group());
@@ -153,6 +161,9 @@ public final class PagedReports {
 
     /** Queues the reports that are due once a second. */
     public void repeat() {
+        deserted.stream().map(seen::get).filter(Objects::nonNull)
+                .forEach(known -> share(known.group(), known.urgent()));
+        deserted.clear();
         moved.addAll(file.saved().losses.keySet());
         for (int i = Math.min(asking.size(), REPEATED_ASKS_MAX); i > 0; i--) {
             moved.add(asking.getFirst());
