@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
@@ -60,6 +61,15 @@ final class Chance {
 
     Duration span(Duration least, Duration most) {
         return Duration.ofNanos(nanos(least, most));
+    }
+
+    <T> List<T> shuffled(List<T> values) {
+        List<T> left = new ArrayList<>(values);
+        List<T> drawn = new ArrayList<>();
+        while (!left.isEmpty()) {
+            drawn.add(left.remove(random.nextInt(left.size())));
+        }
+        return drawn;
     }
 
     <T> T oneOf(List<T> values) {

@@ -37,10 +37,6 @@ final class Operator {
     private static final Bytes SMALL = Bytes.utf8("write");
     private static final Bytes LARGE = Bytes.wrap(new byte[OperatedHost.COMMAND_BYTES_MAX]);
 
-    private interface Step {
-        void make() throws IOException;
-    }
-
     private final Chance chance;
     private final OperatedCluster cluster;
     private final OperatorChecks checks;

@@ -96,7 +96,7 @@ final class ProgramCalls {
         CompletableFuture<?> unusedEnd = future.thenAccept(check)
                 .whenComplete((ignored, failure) -> {
                     if (failure != null) {
-                        run.broke(new IllegalStateException(failure.getMessage(), failure));
+                        run.bed.broke(new IllegalStateException(failure.getMessage(), failure));
                     }
                 });
     }

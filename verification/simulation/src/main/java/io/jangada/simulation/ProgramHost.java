@@ -89,7 +89,7 @@ final class ProgramHost {
     }
 
     void crash() {
-        run.tell("host " + id + " crashes");
+        run.bed.tell("host " + id + " crashes");
         requireNonNull(process).loops().end();
         host().network().close();
         disk = disk.afterCrash();
@@ -103,15 +103,16 @@ final class ProgramHost {
 
     /** For a host that is down. */
     void wipe() {
-        run.tell("host " + id + " has a new disk");
+        run.bed.tell("host " + id + " has a new disk");
         disk = new MemoryDisk();
         storage.set(Ledger.Saved.EMPTY);
     }
 
     void open() throws IOException {
         MemberLoops loops = new MemberLoops(run.time, Long.toString(id), 1);
-        process = new Running(loops, run.builder(id).disk(disk).loops(loops).version(version)
-                .wal(new WalConfig(32 << 10, 2 * COMMAND_BYTES_MAX, 16 << 10)).open());
+        process = new Running(loops,
+                run.bed.builder(id, run.bed.network(id)).disk(disk).loops(loops).version(version)
+                        .wal(new WalConfig(32 << 10, 2 * COMMAND_BYTES_MAX, 16 << 10)).open());
         startGroup();
         if (program.hasOtherGroup()) {
             host().start(config(OTHER_GROUP, GroupStart.NEW),
@@ -120,7 +121,7 @@ final class ProgramHost {
     }
 
     void stopGroup() {
-        run.result(host().stop(GROUP));
+        run.bed.result(host().stop(GROUP));
     }
 
     /** Gives the group up, and waits to be added to its next generation. */
@@ -137,7 +138,7 @@ final class ProgramHost {
         StateMachine<String> machine = program.isStaged() ? ledger.staged() : ledger;
         SessionLimits limits = new SessionLimits(run.chance.between(1, 8),
                 run.chance.between(200, 3_000), Duration.ofSeconds(run.chance.between(4, 120)));
-        run.tell("host " + id + " starts the group in version " + version + " with " + limits);
+        run.bed.tell("host " + id + " starts the group in version " + version + " with " + limits);
         if (version < program.sessionsVersion()) {
             host().start(config(GROUP, how), machine);
         } else {
@@ -150,13 +151,13 @@ final class ProgramHost {
         node().addObserver(new RaftObserver() {
             @Override
             public void membersDiffer(StateComparison comparison) {
-                run.broke(new Violation("members have equal states", comparison.toString()));
+                run.bed.broke(new Violation("members have equal states", comparison.toString()));
             }
 
             @Override
             public void stopped(Optional<Throwable> failure) {
                 failure.filter(cause -> !(cause instanceof SupersededException))
-                        .ifPresent(cause -> run.broke(new IllegalStateException(
+                        .ifPresent(cause -> run.bed.broke(new IllegalStateException(
                                 "the group has failed on host " + id + ": " + cause, cause)));
             }
         });

@@ -2,10 +2,7 @@
 package io.jangada.simulation;
 
 import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.RaftHost;
-import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.RecoveryPlan;
@@ -20,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a program that embeds the library, in a virtual time of its own. Its hosts restart with other options and versions, and its
@@ -29,42 +25,30 @@ import org.jspecify.annotations.Nullable;
 final class ProgramRun {
     /** The seeds after those with {@link Shards}. */
     static final long FIRST_SEED = Shards.FIRST_SEED + 1;
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
-    private static final long LATENCY_NANOS = 500_000;
 
     private enum Loss {
         HOSTS_CRASH, GROUPS_STOP, LINKS_FAIL
     }
 
-    private interface Step {
-        void make() throws IOException;
-    }
-
+    final Testbed bed;
     final Chance chance;
     final VirtualEventLoops time;
     final ProgramHistory history = new ProgramHistory();
-    private final Trace trace;
-    private final EventLoop wires;
     private final LoopbackHub hub;
     private final List<ProgramHost> hosts;
     private final ProgramCalls calls = new ProgramCalls(this);
 
     ProgramRun(long seed, Trace trace) {
-        this.trace = trace;
-        chance = Chance.of(seed, "program");
-        time = new VirtualEventLoops(() -> chance.below(World.TURN_NANOS_MAX));
-        wires = time.loop("wires", thrown -> {
-            throw thrown instanceof RuntimeException known
-                    ? known
-                    : new IllegalStateException(thrown);
-        });
-        hub = new LoopbackHub((parcel, deliver, lose) -> wires.schedule(deliver, LATENCY_NANOS));
+        bed = new Testbed(seed, "program", trace);
+        chance = bed.chance;
+        time = bed.time;
+        hub = bed.hub;
         List<Member> founders = LongStream.rangeClosed(1, chance.between(3, 5))
-                .mapToObj(ProgramRun::member).toList();
+                .mapToObj(Testbed::member).toList();
         var program = new ProgramHost.Program(founders, chance.between(1, 2), chance.once(2),
                 chance.once(2));
         hosts = founders.stream().map(one -> new ProgramHost(one.id(), this, program)).toList();
-        tell(program.toString());
+        bed.tell(program.toString());
     }
 
     static boolean takesPart(Scenario scenario) {
@@ -194,7 +178,7 @@ final class ProgramRun {
     }
 
     private void lose(Loss loss, List<ProgramHost> survivors) {
-        tell(loss + " on all but " + survivors.stream().map(host -> host.id).toList());
+        bed.tell(loss + " on all but " + survivors.stream().map(host -> host.id).toList());
         hosts.stream().filter(host -> !survivors.contains(host)).forEach(host -> {
             switch (loss) {
                 case HOSTS_CRASH -> host.crash();
@@ -222,7 +206,7 @@ final class ProgramRun {
         }
         ProgramHost chosen = survivors.get(made[0]);
         RecoveryPlan plan = plans.get(made[0]).join();
-        tell("host " + chosen.id + " recovers: " + plan);
+        bed.tell("host " + chosen.id + " recovers: " + plan);
         history.recovered(plan);
         chosen.stopGroup();
         chosen.host().recover(plan);
@@ -252,7 +236,7 @@ final class ProgramRun {
     }
 
     private void add(ProgramHost host) {
-        long endNanos = time.clock().nanos() + WAIT_MAX.toNanos();
+        long endNanos = time.clock().nanos() + Testbed.WAIT_MAX.toNanos();
         while (!host.node().status().confState().voters().contains(host.id)
                 || !host.node().status().votes()) {
             if (time.clock().nanos() > endNanos) {
@@ -261,53 +245,21 @@ final class ProgramRun {
             }
             hosts.stream().map(ProgramHost::node).filter(node -> node.status().isLeader())
                     .findFirst()
-                    .ifPresent(leader -> tell("the addition of " + host.id + ": " + result(leader
-                            .membership().addVoter(member(host.id), Duration.ofSeconds(10)))));
+                    .ifPresent(leader -> bed.tell("the addition of " + host.id + ": "
+                            + bed.result(leader
+                                    .membership()
+                                    .addVoter(Testbed.member(host.id), Duration.ofSeconds(10)))));
             time.runFor(Duration.ofMillis(500));
         }
     }
 
-    private static Member member(long id) {
-        return Member.of(id, "host" + id + ":1");
-    }
-
-    RaftHostBuilder builder(long id) {
-        return RaftHost.builder(OperatedCluster.CLUSTER_ID, id, SimulatedMember.DIRECTORY)
-                .random(chance.generator())
-                .network(new AddressedNetwork(hub, id, wires,
-                        peer -> member(peer).addresses().getFirst()));
-    }
-
-    <T extends @Nullable Object> T result(CompletableFuture<T> call) {
-        await("every call ends", call::isDone);
-        return call.join();
-    }
-
     private void await(String promise, BooleanSupplier reached) {
-        for (int round = 0; !reached.getAsBoolean(); round++) {
-            if (round > WAIT_MAX.toMillis() / 10) {
-                throw new Violation(promise,
-                        "not within " + WAIT_MAX.toSeconds() + " s: " + describe());
-            }
-            time.runFor(Duration.ofMillis(10));
-        }
+        bed.await(promise, reached, this::describe);
     }
 
     private String describe() {
         return hosts.stream().filter(ProgramHost::isUp)
                 .flatMap(host -> host.host().node(ProgramHost.GROUP).stream())
                 .map(node -> node.details().toString()).collect(Collectors.joining("; "));
-    }
-
-    /** Ends the run with {@code failure}. A host would catch an exception of its observer. */
-    void broke(RuntimeException failure) {
-        wires.execute(() -> {
-            throw failure;
-        });
-    }
-
-    void tell(String what) {
-        trace.tell("program, at " + Duration.ofNanos(time.clock().nanos()).toMillis() + " ms: "
-                + what);
     }
 }

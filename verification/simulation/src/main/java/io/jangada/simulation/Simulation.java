@@ -62,6 +62,9 @@ public final class Simulation {
         if (ProgramRun.takesPart(scenario)) {
             new ProgramRun(scenario.seed(), trace).run(scenario.span());
         }
+        if (LongRun.takesPart(scenario)) {
+            new LongRun(scenario.seed(), trace).run(scenario.span());
+        }
         if (Operator.takesPart(scenario)) {
             new Operator(scenario.seed(), trace).run(scenario.span());
         }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  *
  * @param what the patch's first line, which says what is broken
  * @param faults the faults with which {@link Hunt} runs every seed; empty if each seed chooses its own
- * @param firstSeed 1 if {@link Hunt} runs all seeds; otherwise the first of those with many groups, or with the operator
+ * @param firstSeed 1 if {@link Hunt} runs all seeds; otherwise the first of those that the line {@code Groups:} names
  * @param scenario the test that {@link Regressions} runs, as {@code Class.method}; empty if the patch names none
  */
 record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, String scenario,
@@ -30,6 +30,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static final String MANY_GROUPS = "Groups: many";
     private static final String OPERATED = "Groups: operated";
     private static final String OF_A_PROGRAM = "Groups: of a program";
+    private static final String OLD = "Groups: old";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -102,6 +103,9 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static long firstSeed(List<String> lines) {
         if (lines.contains(OF_A_PROGRAM)) {
             return ProgramRun.FIRST_SEED;
+        }
+        if (lines.contains(OLD)) {
+            return LongRun.FIRST_SEED;
         }
         if (lines.contains(OPERATED)) {
             return Operator.FIRST_SEED;

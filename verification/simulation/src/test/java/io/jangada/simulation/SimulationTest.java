@@ -4,7 +4,9 @@ package io.jangada.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -53,6 +55,22 @@ class SimulationTest {
             new Operator(seed, trace).run(Duration.ofSeconds(30));
             return trace.hash();
         }).distinct()).hasSize(4);
+    }
+
+    @Tag("thorough")
+    @Test
+    void longRunKeepsEveryPromiseAndRepeatsItself() {
+        List<String> events = new ArrayList<>();
+
+        assertThat(LongStream.of(1, 2, 3, 4, 1).map(seed -> {
+            System.out.println("the long run's seed is " + seed);
+            Trace trace = new Trace(() -> 0);
+            new LongRun(seed, trace).run(SPAN);
+            events.addAll(trace.lines());
+            return trace.hash();
+        }).distinct()).hasSize(4);
+        assertThat(String.join("\n", events)).contains("splits off", "gets another disk",
+                "refuses a start", "has recovered", "SupersededException");
     }
 
     private static void areKept(long firstSeed, int count) {
