@@ -4,7 +4,6 @@ package io.jangada.raftnode;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.host.RecoveryPlanner;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.Lineage;
 import java.util.List;
 import java.util.Set;
 
@@ -51,7 +50,7 @@ public final class RecoveryPlan {
      * this member.
      */
     public List<Integer> abandonedGenerations() {
-        return plan.abandoned().stream().map(Lineage.Recovery::generation).toList();
+        return plan.abandoned();
     }
 
     RecoveryPlanner.Plan plan() {

@@ -257,6 +257,29 @@ class OneHistoryTest {
     }
 
     @Test
+    void operatorChoosesBetweenRivalsOfOneGeneration() throws IOException {
+        crash(2, 3);
+        recover(1);
+        add(1, 4);
+        crash(4, 5);
+        int generation = recover(1).generation();
+        hosts.write(1, GROUP, "other");
+        hosts.write(1, GROUP, "longer");
+        crash(1);
+        restart(2);
+        assertThat(recover(2).generation()).isEqualTo(generation);
+        hosts.write(2, GROUP, "chosen");
+        restart(1);
+        assertFenced("rival recoveries", 1, 2);
+
+        RecoveryPlan plan = recover(2);
+
+        assertThat(plan.abandonedGenerations()).containsExactly(generation);
+        hosts.awaitLines(2, GROUP, "first", "chosen");
+        assertThat(exportedLines(1)).containsExactly("first", "other", "longer");
+    }
+
+    @Test
     void secondRecoveryOfOneRivalDoesNotOutrankTheOther() throws IOException {
         crash(2, 3);
         recover(1);

@@ -20,6 +20,7 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -51,15 +52,17 @@ public final class RecoveryPlanner {
      */
     public record Plan(RunningNode<?> node, EntryId last, long commit,
             NavigableMap<Long, Long> terms, Set<Long> missing, EntryId first, Lineage known) {
-        /** The other recoveries, whose writes the group loses. */
-        public List<Lineage.Recovery> abandoned() {
-            return known.admits(last.term())
-                    ? List.of()
-                    : known.standing().stream()
-                            .filter(other -> Generations
-                                    .range(Generations.recoveredStart(other.generation())
-                                            .term()) != Generations.range(last.term()))
-                            .toList();
+        /** The generations of the other recoveries, whose writes the group loses. A rival may have this member's own generation. */
+        public List<Integer> abandoned() {
+            if (known.admits(last.term())) {
+                return List.of();
+            }
+            List<Integer> others = new ArrayList<>(
+                    known.standing().stream().map(Lineage.Recovery::generation).toList());
+            if (Generations.isRecovered(last.term())) {
+                others.remove(Integer.valueOf(Generations.of(last.term())));
+            }
+            return List.copyOf(others);
         }
 
         public boolean keeps(EntryId applied) {
@@ -75,7 +78,10 @@ public final class RecoveryPlanner {
                     + ", and " + (last.index() - commit) + " more entries up to " + last
                     + "; it loses all other writes that the members "
                     + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
-                    + (abandoned().isEmpty() ? "" : ", and all writes of " + abandoned());
+                    + (abandoned().isEmpty()
+                            ? ""
+                            : ", and all writes of the other recoveries, with the generations "
+                                    + abandoned());
         }
     }
 
@@ -189,6 +195,10 @@ public final class RecoveryPlanner {
         List<String> valid = survey.ends().entrySet().stream()
                 .filter(end -> survey.known().admits(end.getValue().term()))
                 .map(end -> Long.toHexString(end.getKey())).toList();
+        Set<Long> members = host.storedMembers.read(group.id(), own.confState());
+        if (survey.known().isAmbiguous(own.last().term())) { // The log of a stranger may belong to the rival.
+            survey.ends().keySet().retainAll(members);
+        }
         if (!node.isFenced()) {
             refuseAsStopped();
         } else if (!survey.known().equals(host.generations.of(group.id()))) {
@@ -199,8 +209,7 @@ public final class RecoveryPlanner {
         } else if (stored.lastIndex() != own.last().index()) {
             refuse("it has stopped before its last entries were durable: start the group, and plan again");
         } else if (!maybeRefuseOwn(own) && !maybeNameBetter(own, survey)) {
-            accept(own, survey, host.storedMembers.read(group.id(), own.confState()),
-                    uncommittedTerms(own, stored));
+            accept(own, survey, members, uncommittedTerms(own, stored));
         }
     }
 

@@ -127,6 +127,12 @@ public record Lineage(NavigableMap<Recovery, Boolean> recoveries) {
                 .toList();
     }
 
+    /** Whether several recoveries have begun the generation of {@code term}, because their survivors knew different pasts. */
+    public boolean isAmbiguous(long term) {
+        return recoveries.keySet().stream().filter(one -> one.generation() == Generations.of(term))
+                .count() > 1;
+    }
+
     public boolean hasRivals() {
         return standing().size() > 1;
     }
