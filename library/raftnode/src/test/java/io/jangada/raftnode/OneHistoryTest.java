@@ -341,6 +341,21 @@ class OneHistoryTest {
     }
 
     @Test
+    void lossBeforeARecoveryDoesNotCoverTheNewGeneration() throws IOException {
+        recoverFromACopy();
+        restart(2);
+        hosts.destroy(GROUP, 2);
+        add(1, 2);
+
+        hosts.stop(1, GROUP);
+        start(1);
+
+        assertThat(problems(1)).isEmpty();
+        hosts.write(1, GROUP, "new");
+        hosts.awaitLines(2, GROUP, "first", "new");
+    }
+
+    @Test
     void groupRecoveredFromACopyServesIfOldMembersReturnBeforeItStarts() throws IOException {
         recoverFromACopy();
         crash(1);

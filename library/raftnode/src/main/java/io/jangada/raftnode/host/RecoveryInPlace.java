@@ -52,6 +52,7 @@ record RecoveryInPlace(OpenHost host, GroupData data, StoredGroup stored) {
                 plan.known().merge(Lineage.ofTerm(plan.last().term())).replacedBy(recovery));
         data.writeNow(stored.group(), false, stored.mark(),
                 new HardState(plan.first().term(), data.memberId(), stored.lastIndex()));
+        host.lossScope.declareNew(stored.group()); // No earlier run can have promised anything in this generation.
         LOGGER.log(Level.WARNING, "this member recovers a group alone: " + plan);
     }
 
