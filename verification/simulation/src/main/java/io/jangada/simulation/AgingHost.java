@@ -68,6 +68,10 @@ final class AgingHost {
         return strangers;
     }
 
+    boolean hasStarted(AgingGroup group) {
+        return started(group).isPresent();
+    }
+
     /** The member of {@code group}, which may have stopped. */
     RaftNode<String> lastNode(AgingGroup group) {
         return started(group).orElseThrow().node();
@@ -173,13 +177,17 @@ final class AgingHost {
     }
 
     void start(AgingGroup group) throws IOException {
+        GroupConfig config = requireNonNull(configs.get(group));
         Journal journal = new Journal(this::createChild);
         RaftNode<String> node;
         try {
-            node = host().start(requireNonNull(configs.get(group)),
+            node = host().start(config,
                     new MemoryStateMachine<>(journal));
         } catch (IOException refused) {
-            blameDisk(refused);
+            // An old member that began alone, and has destroyed the group, knows nobody whom it could join.
+            if (!group.outdated().contains(id) || config.members().size() > 1) {
+                blameDisk(refused);
+            }
             return;
         }
         requireNonNull(process).groups().put(group.number, new Started(node, journal));

@@ -71,7 +71,8 @@ final class LostMajority {
         (bed.chance.once(2) ? members() : cluster.hosts).stream().filter(host -> host != survivor)
                 .forEach(cluster::fail);
         cluster.bringBack(survivor);
-        if (maybeRecover(survivor, survivor.journal(group)) && !group.mayHaveRivals()) {
+        if (survivor.hasStarted(group) && maybeRecover(survivor, survivor.journal(group))
+                && !group.mayHaveRivals()) {
             cluster.settle(group);
         }
     }
