@@ -144,7 +144,7 @@ public final class RecoveryPlanner {
         asked.forEach(peer -> answers.put(peer, host.questions.ask(peer,
                 number -> new PeerMessage.LogEndWanted(number, group.id()), ANSWER_WITHIN)));
         failWith(CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(() -> decide(survey(answers, known)), host.nodeLoop::execute));
+                .thenRunAsync(() -> decide(survey(answers, known)), host.nodeLoop));
     }
 
     /* A fenced member of another generation is no survivor of this one. */
