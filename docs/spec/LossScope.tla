@@ -17,7 +17,7 @@ What the model leaves out:
   - An election and the commit of one entry are one step. So each log is a prefix of the committed entries, and a number stands for it.
   - One host at a time has a loss that it has not noticed. Each peer that runs one of its groups knows its earlier run, and it votes
     alone in no group meanwhile. ADR 5 lists the losses that go unnoticed otherwise.
-  - A number has one generation.
+  - Generations: each counts as a group of its own. RecoveryInPlace.tla keeps them apart.
 *)
 EXTENDS Integers, Sequences, FiniteSets, TLC
 
@@ -84,7 +84,7 @@ Begin(h, g) ==
     /\ lost' = [lost EXCEPT ![h] = IF past[h] = "lost" THEN @ \cup {g} ELSE @]
     /\ UNCHANGED <<past, losses, committed, forked>>
 
-(* Only the program knows that the group has never run. *)
+(* Only its creator knows that the group has never run: the program, or a survivor that begins a generation by a recovery in place. *)
 \* Class: LossScope
 DeclareNew(h) ==
     /\ h \in Founders /\ log[h]["parent"] <= 0

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * Decides which groups a loss of data covers (docs/spec/LossScope.tla). The lost disk may have had any group, and no peer can rule that
- * out. So the loss covers each group on the disk, and each group that begins here later. Two things prove that a group is new: the
- * program {@linkplain #declareNew says so}, or a parent without a loss {@linkplain #split splits}.
+ * out. So the loss covers each group on the disk, and each group that begins here later. Two things prove that a group is new: its
+ * creator {@linkplain #declareNew says so}, or a parent without a loss {@linkplain #split splits}.
  *
  * <p>Thread-safe: a concurrent set, and flags that only turn on.
  */
@@ -152,7 +152,10 @@ public final class LossScope {
         return Generations.isPastStart(new EntryId(log.mark().id().term(), log.lastIndex()));
     }
 
-    /** Takes the program's word that {@code group} has never run. A peer that remembers a promise in the group still proves a loss. */
+    /**
+     * Takes the word of the program, or of a recovery in place, that this generation of {@code group} has never run. A peer that remembers
+     * a promise in it still proves a loss.
+     */
     public void declareNew(long group) {
         newGroups.add(group);
         if (file.has(group)) {
