@@ -218,7 +218,7 @@ class LossScopeTest {
         loseAndRepairFirstGroup(1, Loss.LOG);
 
         assertThatIOException().isThrownBy(() -> hosts.begin(2, 1))
-                .withMessageContaining("Keep the directories, and restore the group");
+                .withMessageContaining("keep the directories, and restore the group");
 
         assertThat(restoreInNewDirectories(1, backup)).containsExactly("b");
         hosts.awaitLines(1, 1, "a");
@@ -226,18 +226,35 @@ class LossScopeTest {
 
     @Test
     void groupThatBeganAloneAndHasGrownRepairsItsFounder() throws IOException {
-        hosts.begin(2, 1);
-        hosts.write(1, 2, "kept");
-        for (long id = 2; id <= 3; id++) {
-            hosts.start(id, Hosts.config(2, GroupStart.JOIN, 1, id));
-            hosts.done(hosts.node(1, 2).membership().addVoter(Hosts.member(id), Cluster.LONG));
-        }
+        beginAloneAndGrow();
         loseAndRepairFirstGroup(1, Loss.DISK);
 
         hosts.begin(2, 1);
 
         hosts.awaitLines(1, 2, "kept");
         hosts.awaitVote(1, 2);
+    }
+
+    @Test
+    void adviceForASoleFounderWithoutDataLeadsBackToItsGroup() throws IOException {
+        beginAloneAndGrow();
+        hosts.destroy(2, 1);
+        assertThatIOException()
+                .isThrownBy(() -> hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1)))
+                .withMessageContaining("name them in its GroupConfig");
+
+        hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1, 2, 3));
+
+        hosts.awaitLines(1, 2, "kept");
+    }
+
+    private void beginAloneAndGrow() throws IOException {
+        hosts.begin(2, 1);
+        hosts.write(1, 2, "kept");
+        for (long id = 2; id <= 3; id++) {
+            hosts.start(id, Hosts.config(2, GroupStart.JOIN, 1, id));
+            hosts.done(hosts.node(1, 2).membership().addVoter(Hosts.member(id), Cluster.LONG));
+        }
     }
 
     @Test

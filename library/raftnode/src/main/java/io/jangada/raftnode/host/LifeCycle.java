@@ -305,8 +305,9 @@ public final class LifeCycle {
             data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group
-                    + " has no other member to repair it. Keep the directories, and restore the group"
-                    + " from a backup into new ones"
+                    + " has no other member to repair it. If it runs on other hosts, name them in its"
+                    + " GroupConfig, with GroupStart.JOIN. Otherwise keep the directories, and restore"
+                    + " the group from a backup into new ones"
                     + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));
         }
     }
