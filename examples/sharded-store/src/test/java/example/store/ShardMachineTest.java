@@ -13,23 +13,24 @@ import io.jangada.raftnode.Command;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryState;
-import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.SessionLimits;
 import io.jangada.raftnode.SessionOpening;
 import io.jangada.raftnode.SessionStateMachine;
+import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,37 +140,31 @@ class ShardMachineTest {
     /** Makes a call through a group of one member. Returns the entry that a client would send again after a lost reply. */
     private Bytes callInSession(SessionStateMachine<Reply> sessions, String command)
             throws IOException {
-        var lastEntry = new MemoryState<SessionAnswer<Reply>>() {
-            private Bytes entry = Bytes.EMPTY;
-
-            @Override
-            public SessionAnswer<Reply> apply(Bytes data) {
-                entry = data;
-                return sessions.apply(List.of(new Command(1, ++index, data))).getFirst();
-            }
-
-            @Override
-            public Bytes save() {
-                return entry;
-            }
-
-            @Override
-            public void load(Bytes saved) {
-                entry = saved;
-            }
-        };
+        List<Command> applied = new CopyOnWriteArrayList<>();
+        database.clear(1); // The host begins the state.
         try (RaftHost host = RaftHost.builder(7, 1, folder.resolve("raft"))
                 .listen(List.of(new HostPort("127.0.0.1", 0))).open()) {
             var node = host.start(
                     GroupConfig.builder(1, GroupStart.NEW, List.of(new Member(1, List.of())))
                             .proposalTimeout(Cluster.PATIENCE).build(),
-                    new MemoryStateMachine<>(lastEntry));
+                    recording(sessions, applied));
             node.readIndex().join();
-            index = node.status().last().index(); // The ID of a session is the index of its entry.
             var opened = (SessionOpening.Opened<Reply>) Session.open(node).join();
             opened.session().call(Bytes.utf8(command)).propose().join();
         }
-        return lastEntry.save();
+        index = applied.getLast().index();
+        return applied.getLast().data();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <R> StateMachine<R> recording(StateMachine<R> machine, List<Command> applied) {
+        return (StateMachine<R>) Proxy.newProxyInstance(StateMachine.class.getClassLoader(),
+                new Class<?>[]{StateMachine.class}, (ignored, method, arguments) -> {
+                    if (method.getName().equals("apply")) {
+                        applied.addAll((List<Command>) arguments[0]);
+                    }
+                    return method.invoke(machine, arguments);
+                });
     }
 
     private ShardMachine machine(long id) {
