@@ -341,6 +341,22 @@ class LossScopeTest {
     }
 
     @Test
+    void lossThatIsFoundWhileAFirstStateIsWrittenCoversThatGroup() throws IOException {
+        hosts.pause();
+        hosts.wipe(1);
+        hosts.start(1, Hosts.config(1, GroupStart.NEW, 1, 2, 3));
+
+        hosts.host(1).create(Hosts.config(2, GroupStart.NEW, 1, 2, 3), 0, out -> {
+            hosts.awaitVote(1, 1);
+            new Journal().snapshot().writeTo(out);
+        });
+        hosts.pause();
+        restart(1);
+
+        assertNamesTheCall(1, 2);
+    }
+
+    @Test
     void olderCopyHasALossInAGroupThatStartsOnlyAfterTheNextRestart() throws IOException {
         hosts.begin(2, 1, 2, 3);
         hosts.write(1, 2, "b");

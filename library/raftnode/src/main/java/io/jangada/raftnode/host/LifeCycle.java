@@ -155,17 +155,28 @@ public final class LifeCycle {
                 return false;
             }
             makeRoom(stored);
-            groups.all().stream().filter(parent -> state != null && parent.isApplyingOnThisThread())
-                    .findFirst().ifPresentOrElse(
-                            parent -> host.lossScope.split(parent.group().id(), group),
-                            () -> host.lossScope.begin(group));
+            Runnable checkForLoss = lossCheck(group, state);
+            checkForLoss.run();
             saveAddresses(config);
             data.begin(config, first, state);
+            checkForLoss.run(); // A large state takes long, and the host may have found a loss meanwhile.
             if (config.start() == GroupStart.NEW) {
                 host.peers.expect(group);
             }
             return true;
         });
+    }
+
+    /* A group is the child of a split if a state machine gives it a state while it applies a command. */
+    private Runnable lossCheck(long group, @Nullable StateWriter state) {
+        if (state != null) {
+            for (RunningNode<?> parent : groups.all()) {
+                if (parent.isApplyingOnThisThread()) {
+                    return () -> host.lossScope.split(parent.group().id(), group);
+                }
+            }
+        }
+        return () -> host.lossScope.begin(group);
     }
 
     public boolean declareNew(long group) throws IOException {
