@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.grpc;
+package io.jangada.server.internal.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,15 +9,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests how many requests pass, with a clock that the test controls. */
-class RateGuardTest {
+class RatesTest {
     private long nanos = Long.MAX_VALUE - 5; // Close to the overflow of the clock.
-    private final RateGuard guard = new RateGuard(new ClientLimits(1, 1, 1, Duration.ZERO, 0, 4,
+    private final Rates rates = new Rates(new ClientLimits(1, 1, 1, Duration.ZERO, 0, 4,
             Map.of("Range", 6)), () -> nanos);
 
     private int passing(String user, String method, int attempts) {
         int passed = 0;
         for (int i = 0; i < attempts; i++) {
-            passed += guard.passes(user, method) ? 1 : 0;
+            passed += rates.passes(new ClientName(ClientName.Kind.USER, user), method) ? 1 : 0;
         }
         return passed;
     }
@@ -41,9 +41,9 @@ class RateGuardTest {
     @Test
     void numberOfUsersWithASeparateRateIsLimited() {
         assertThat(passing("first", "Put", 5)).isEqualTo(4);
-        for (int i = 0; i <= RateGuard.USERS_MAX; i++) {
-            assertThat(guard.passes("user " + i, "Put")).isTrue();
+        for (int i = 0; i <= Rates.CLIENTS_MAX; i++) {
+            assertThat(rates.passes(new ClientName(ClientName.Kind.USER, "user " + i), "Put")).isTrue();
         }
-        assertThat(guard.passes("first", "Put")).isTrue();
+        assertThat(rates.passes(new ClientName(ClientName.Kind.USER, "first"), "Put")).isTrue();
     }
 }

@@ -1,0 +1,43 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.scheduler;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A turn, or the wish for one. The scheduler's lock guards its fields. */
+final class Claim implements Turn {
+    final Call call;
+    final Lane lane;
+    long amount;
+    /** Whether the turn lasts until the client has sent or read more. */
+    boolean needsClient;
+    /** Null unless the claim waits. */
+    @Nullable
+    Wait wait;
+
+    record Wait(long sinceNanos, Executor executor, Consumer<Turn> work) {}
+
+    Claim(Call call, Lane lane, long amount) {
+        this.call = call;
+        this.lane = lane;
+        this.amount = amount;
+    }
+
+    @Override
+    public void resize(long newAmount) {
+        call.scheduler.resize(this, newAmount);
+    }
+
+    @Override
+    public void arrived() {
+        synchronized (call.scheduler) {
+            call.setNeedsClient(this, false);
+        }
+    }
+
+    @Override
+    public void end() {
+        call.scheduler.end(this);
+    }
+}

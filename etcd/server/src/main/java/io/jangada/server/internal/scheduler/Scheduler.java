@@ -1,0 +1,318 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.scheduler;
+
+import io.grpc.MethodDescriptor;
+import io.jangada.server.config.ClientLimits;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the work of all clients (ADR 32). Each call has a {@link Ticket}, and waits for its {@link Turn} in a {@link Lane}. If waiting does
+ * not help, the scheduler refuses calls of the client that holds most.
+ *
+ * <p>It has no thread and no timer, so its decisions depend only on the order of the calls to it. Thread-safe: one lock guards all objects
+ * of this package. Work and refusals run after the lock is released.
+ */
+public final class Scheduler {
+    /** The time between two calls of {@link #tick}. */
+    public static final Duration TICK = Duration.ofSeconds(1);
+    /** How long a stalled call may keep memory for which other clients wait. */
+    static final long BLOCKING_TICKS_MAX = 10;
+    /** Refusals free this part of a lane at once, since the search for the heaviest call looks at all of them. */
+    private static final int FREED_PARTS = 64;
+
+    private final LaneQueue[] queues;
+    private final Clients clients = new Clients();
+    private final Rates rates;
+    private final LongSupplier nanos;
+    private final int readsWaitingMax;
+    private final long stalledTicksMax;
+    /** The work and the refusals that are decided, and have not run yet. */
+    private final Queue<Runnable> decided = new ConcurrentLinkedQueue<>();
+    private long ticks;
+    private long rateRefusals;
+
+    /** {@code nanos} is a clock that never goes back. */
+    public Scheduler(Capacities capacities, LongSupplier nanos) {
+        ClientLimits limits = capacities.limits();
+        this.queues = Arrays.stream(Lane.values()).map(lane -> new LaneQueue(lane, capacities))
+                .toArray(LaneQueue[]::new);
+        this.rates = new Rates(limits, nanos);
+        this.nanos = nanos;
+        this.readsWaitingMax = limits.rangesWaitingMax();
+        this.stalledTicksMax = limits.stallTimeout().isZero()
+                ? Long.MAX_VALUE
+                : Math.ceilDiv(limits.stallTimeout().toNanos(), TICK.toNanos());
+    }
+
+    /**
+     * Opens the ticket of a call.
+     *
+     * @param connection any object that stands for the call's connection
+     * @param onRefusal runs on any thread if the scheduler has closed the ticket; it must queue a task that ends the call
+     */
+    public synchronized Ticket openCall(ClientName client, Object connection, Runnable onRefusal) {
+        Call call = open(client, connection, onRefusal);
+        call.connection.client.requests++;
+        return call;
+    }
+
+    /** Opens a ticket for the memory of the connection itself. It does not count as a request. */
+    public synchronized Ticket openConnection(ClientName client, Object connection, Runnable onRefusal) {
+        return open(client, connection, onRefusal);
+    }
+
+    private Call open(ClientName client, Object connection, Runnable onRefusal) {
+        Call call = new Call(this, clients.connection(client, connection), onRefusal);
+        call.connection.calls.add(call);
+        return call;
+    }
+
+    /** Lets time pass, and refuses the stalled calls whose memory others wait for. */
+    public void tick() {
+        synchronized (this) {
+            ticks++;
+            for (LaneQueue queue : queues) {
+                if (queue.lane.isMemory() && queue.waitingCount() > 0) {
+                    refuseStalled(queue);
+                }
+            }
+        }
+        runDecided();
+    }
+
+    private void refuseStalled(LaneQueue queue) {
+        for (Call call : Victims.stalled(clients, queue.lane)) {
+            Client client = call.connection.client;
+            if (call.stalledTicks() > stalledTicksMax
+                    || (call.stalledTicks() > BLOCKING_TICKS_MAX && queue.blocksOthers(client))) {
+                refuse(call, queue.lane);
+            }
+        }
+    }
+
+    /** The counts of the lanes. */
+    public synchronized Load load() {
+        long now = nanos.getAsLong();
+        return new Load(Arrays.stream(queues).map(queue -> queue.load(clients, now)).toList(), rateRefusals);
+    }
+
+    /** The counts of all connected clients, and of the last ones that have left. */
+    public synchronized List<Load.OfClient> clients() {
+        long now = nanos.getAsLong();
+        return clients.all().stream().map(client -> client.load(now)).toList();
+    }
+
+    synchronized @Nullable Turn maybeTake(Claim claim) {
+        if (claim.call.isClosed || !queue(claim.lane).admits(claim.call.connection)) {
+            return null;
+        }
+        grant(claim);
+        return claim;
+    }
+
+    void ask(Claim claim, Executor executor, Consumer<Turn> work) {
+        Turn turn;
+        synchronized (this) {
+            turn = maybeTake(claim);
+            if (turn == null && !claim.call.isClosed) {
+                enqueue(claim, new Claim.Wait(nanos.getAsLong(), executor, work));
+            }
+        }
+        runDecided();
+        if (turn != null) {
+            work.accept(turn);
+        }
+    }
+
+    private void enqueue(Claim claim, Claim.Wait wait) {
+        LaneQueue queue = queue(claim.lane);
+        claim.call.claims.add(claim);
+        queue.add(claim, wait);
+        if (claim.lane.isReads() && queue.waitingCount() > readsWaitingMax) {
+            refuse(queue.lastOfLongestLine().call, claim.lane);
+        }
+    }
+
+    private void grant(Claim claim) {
+        begin(claim, claim.lane == Lane.LARGE_REQUESTS);
+        if (claim.lane.isResponses()) {
+            claim.call.response = claim;
+        }
+    }
+
+    private void begin(Claim claim, boolean needsClient) {
+        claim.call.claims.add(claim);
+        claim.call.setNeedsClient(claim, needsClient);
+        queue(claim.lane).count(claim.call, claim.amount);
+    }
+
+    void hold(Call call, long bytes) {
+        synchronized (this) {
+            if (!call.isClosed) {
+                queue(Lane.OPEN_CALLS).count(call, bytes);
+                keepLimit(Lane.OPEN_CALLS);
+            }
+        }
+        runDecided();
+    }
+
+    Turn sending(Call call, long bytes) {
+        Claim claim;
+        synchronized (this) {
+            Claim asked = call.response;
+            claim = new Claim(call, asked == null ? Lane.ofResponse(bytes) : asked.lane, bytes);
+            if (asked == null && !call.isClosed) {
+                keepLimit(claim.lane);
+            }
+            if (!call.isClosed) {
+                begin(claim, true);
+            }
+        }
+        runDecided();
+        return claim;
+    }
+
+    private void keepLimit(Lane lane) {
+        LaneQueue queue = queue(lane);
+        if (queue.used() <= queue.limit) {
+            return;
+        }
+        long target = queue.limit - queue.limit / FREED_PARTS;
+        while (queue.used() > target) {
+            for (Call call : Victims.heaviest(clients, lane)) {
+                if (queue.used() > target) {
+                    refuse(call, lane);
+                }
+            }
+        }
+    }
+
+    void resize(Claim claim, long amount) {
+        synchronized (this) {
+            if (claim.call.claims.contains(claim)) {
+                queue(claim.lane).count(claim.call, amount - claim.amount);
+                claim.amount = amount;
+                giveTurns(claim);
+            }
+        }
+        runDecided();
+    }
+
+    void end(Claim claim) {
+        synchronized (this) {
+            release(claim);
+        }
+        runDecided();
+    }
+
+    private void release(Claim claim) {
+        Call call = claim.call;
+        if (call.claims.remove(claim)) {
+            call.setNeedsClient(claim, false);
+            call.response = claim.equals(call.response) ? null : call.response;
+            queue(claim.lane).count(call, -claim.amount);
+            giveTurns(claim);
+        }
+    }
+
+    private void giveTurns(Claim freed) {
+        LaneQueue queue = queue(freed.lane);
+        Claim next;
+        while ((next = queue.next(freed.call.connection)) != null) {
+            Claim claim = next;
+            Claim.Wait wait = Objects.requireNonNull(claim.wait);
+            queue.remove(claim, nanos.getAsLong());
+            grant(claim);
+            decided.add(() -> start(claim, wait));
+        }
+    }
+
+    private void start(Claim claim, Claim.Wait wait) {
+        try {
+            wait.executor().execute(() -> wait.work().accept(claim));
+        } catch (RejectedExecutionException stopped) {
+            synchronized (this) {
+                refuse(claim.call, claim.lane);
+                release(claim);
+            }
+        }
+    }
+
+    private void refuse(Call call, Lane lane) {
+        if (!call.isClosed) {
+            countRefusal(call, lane);
+            decided.add(call.onRefusal);
+            remove(call);
+        }
+    }
+
+    void close(Call call) {
+        synchronized (this) {
+            if (!call.isClosed) {
+                remove(call);
+            }
+        }
+        runDecided();
+    }
+
+    /* The waits end first. Otherwise the call would get the memory that it frees. */
+    private void remove(Call call) {
+        List<Claim> claims = call.claims.isEmpty() ? List.of() : List.copyOf(call.claims);
+        for (Claim claim : claims) {
+            if (claim.wait != null) {
+                queue(claim.lane).remove(claim, nanos.getAsLong());
+                call.claims.remove(claim);
+                call.hasDroppedWrite |= claim.lane.isWrites();
+            }
+        }
+        call.isClosed = true;
+        for (Claim claim : claims) {
+            if (claim.lane.isMemory()) {
+                release(claim);
+            }
+        }
+        queue(Lane.OPEN_CALLS).count(call, -call.used[Lane.OPEN_CALLS.index()]);
+        clients.remove(call);
+    }
+
+    private void runDecided() {
+        Runnable next;
+        while ((next = decided.poll()) != null) {
+            next.run();
+        }
+    }
+
+    boolean isWithinRate(Client client, MethodDescriptor<?, ?> method) {
+        if (!rates.limits(method) || rates.passes(client.name, String.valueOf(method.getBareMethodName()))) {
+            return true;
+        }
+        synchronized (this) {
+            client.refusals++;
+            rateRefusals++;
+        }
+        return false;
+    }
+
+    synchronized void countRefusal(Call call, Lane lane) {
+        queue(lane).refusals++;
+        call.connection.client.refusals++;
+    }
+
+    LaneQueue queue(Lane lane) {
+        return queues[lane.index()];
+    }
+
+    long ticks() {
+        return ticks;
+    }
+}

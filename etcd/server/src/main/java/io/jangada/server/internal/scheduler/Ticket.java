@@ -1,0 +1,70 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.scheduler;
+
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call, as the {@link Scheduler} knows it, from its first byte in to its last byte out. The transport opens and closes the ticket, and
+ * counts the bytes in transit. The service asks for a turn before it does expensive work. Thread-safe; no method blocks.
+ */
+public interface Ticket {
+    /** For work without a client, and for services behind gRPC's own server. It gets each turn at once, and counts nothing. */
+    Ticket UNSCHEDULED = new Unscheduled();
+
+    /** The place of the ticket in a call's context. */
+    Context.Key<Ticket> KEY = Context.keyWithDefault("jangada-ticket", UNSCHEDULED);
+
+    /** The ticket of the call that this thread serves. Read it before you pass the work to another thread. */
+    static Ticket current() {
+        return KEY.get();
+    }
+
+    /** A turn for {@code amount}; null if the call would have to wait, or the ticket is closed. */
+    @Nullable
+    Turn maybeTake(Lane lane, long amount);
+
+    /**
+     * Runs {@code work} with a turn for {@code amount}: now on this thread, or after a wait on {@code executor}. The work never runs if the
+     * ticket closes first. The amount may exceed the lane's capacity.
+     *
+     * @param executor must queue the task; if it rejects the task, the turn ends and the call is refused
+     */
+    void ask(Lane lane, long amount, Executor executor, Consumer<Turn> work);
+
+    /** The amount from which {@code lane} gives no further turn. */
+    long capacity(Lane lane);
+
+    /** Counts {@code bytes} more in {@link Lane#OPEN_CALLS}, or fewer if negative. This may refuse calls, also this one. */
+    void hold(long bytes);
+
+    /**
+     * Counts an encoded response without a wait. The transport ends the turn when the socket has taken the response. Unless the service
+     * still has its turn for the response, this may refuse calls, also this one.
+     */
+    Turn sending(long bytes);
+
+    /** Counts bytes that have come from the client. */
+    void received(long bytes);
+
+    /** Counts bytes that the socket has taken. Report a large response in pieces: they show that the client still reads. */
+    void sent(long bytes);
+
+    /** Counts a request of {@code method}, and returns whether the rate limits let it pass. */
+    boolean isWithinRate(MethodDescriptor<?, ?> method);
+
+    /** Counts a refusal for load that the scheduler has not decided itself. */
+    void countRefusal(Lane lane);
+
+    /** Whether the ticket closed while the call waited for a turn to write. That write is certainly not proposed. */
+    boolean hasDroppedWrite();
+
+    /** Whether the call is over or refused. */
+    boolean isClosed();
+
+    /** Ends the waits, and frees the memory. Further calls do nothing. */
+    void close();
+}

@@ -1,0 +1,17 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.scheduler;
+
+/**
+ * The part of a lane that a call has got. A turn for {@linkplain Lane#isMemory memory} ends with its ticket at the latest. Any other turn
+ * lasts until its owner ends it, since a read or a proposal goes on after its call is cancelled. Thread-safe.
+ */
+public interface Turn {
+    /** Corrects the amount, without a wait. Does nothing after the end. */
+    void resize(long amount);
+
+    /** Says that the request of a turn in {@link Lane#LARGE_REQUESTS} is complete. Until then, the member waits for the client. */
+    void arrived();
+
+    /** Gives the amount back. Further calls do nothing. */
+    void end();
+}
