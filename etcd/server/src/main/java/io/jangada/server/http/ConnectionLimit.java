@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,12 +17,19 @@ public final class ConnectionLimit {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionLimit.class);
 
     private final int max;
+    private final Consumer<Channel> admitted;
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
     private volatile boolean leaving;
 
     /** A limit of {@code max} connections. */
     public ConnectionLimit(int max) {
+        this(max, connection -> {});
+    }
+
+    /** A limit of {@code max} connections. {@code admitted} gets each one that may stay, on its loop. */
+    public ConnectionLimit(int max, Consumer<Channel> admitted) {
         this.max = max;
+        this.admitted = admitted;
     }
 
     /** Counts {@code connection} until it is closed. If there are too many, closes it at once and returns false. */
@@ -35,6 +43,7 @@ public final class ConnectionLimit {
             return false;
         }
         connection.closeFuture().addListener(closed -> open.remove(connection));
+        admitted.accept(connection);
         return true;
     }
 

@@ -37,8 +37,6 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         @Nullable Calls grpc, @Nullable HttpPipeline http) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Http2Server.class);
-    /** What a client may send on a stream beyond the requests that its service has asked for. */
-    static final int STREAM_WINDOW_BYTES = 1 << 20;
     /** It reopens as soon as the bytes have arrived, so that a stream that waits holds up no other. */
     private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
@@ -83,7 +81,7 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         return new Http2ConnectionHandlerBuilder().connection(connection)
                 .frameListener(new Http2FrameAdapter())
                 .initialSettings(new Http2Settings().maxConcurrentStreams(streamsMax)
-                        .maxHeaderListSize(headerBytesMax).initialWindowSize(STREAM_WINDOW_BYTES))
+                        .maxHeaderListSize(headerBytesMax).initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES))
                 .decoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
                 .encoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
                 .flushPreface(false).gracefulShutdownTimeoutMillis(0).build();

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.transport.Http2Calls;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -162,7 +163,7 @@ class Http2ServerTest {
         begin(1, headers(WATCH));
         IntStream.range(0, 100).forEach(i -> send(1, message(50_000), false));
         assertThat(memory.metric().usedDirectMemory()).isBetween(1L,
-                2L * Http2Server.STREAM_WINDOW_BYTES);
+                2L * Http2Calls.STREAM_WINDOW_BYTES);
         wanted = 1;
         begin(3, headers(WATCH));
         send(3, message(7), false);

@@ -36,8 +36,6 @@ import io.jangada.server.grpc.LeaseService;
 import io.jangada.server.grpc.LongRanges;
 import io.jangada.server.grpc.MaintenanceService;
 import io.jangada.server.grpc.Quota;
-import io.jangada.server.grpc.RateGuard;
-import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
@@ -75,7 +73,6 @@ final class ClientServices implements AutoCloseable {
      * @param corrupt stops a member with a CORRUPT alarm from serving
      * @param standby refuses some calls while the cluster is a standby
      * @param answers only gRPC's own server would use them
-     * @param budget limits the memory for answers
      * @param corruption has the hashes of compacted history
      * @param peers asks the other members
      * @param traces the timelines of requests
@@ -85,7 +82,7 @@ final class ClientServices implements AutoCloseable {
      * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
-            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers, ResponseBudget budget,
+            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers, 
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
@@ -125,9 +122,9 @@ final class ClientServices implements AutoCloseable {
                 parts.reports(),
                 ProtoReflectionServiceV1.newInstance());
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
-        guards = List.of(new RateGuard(config.limits(), clock::nanos),
+        guards = List.of(
                 access, new ReaderGuard(parts.lazy()::read, () -> auth.state().enabled()),
-                parts.budget(), parts.corrupt(), parts.standby(),
+                 parts.corrupt(), parts.standby(),
                 new LearnerGuard(member::isLearner),
                 new ApiVersionGuard(),
                 new LeaderGuard(threads.requestLoop(), () -> member.status().leader() != 0,

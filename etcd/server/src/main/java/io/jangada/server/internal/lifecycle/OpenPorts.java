@@ -6,6 +6,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.config.TlsConfig;
 import io.jangada.server.console.Console;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.grpc.ResponseBudget;
@@ -14,6 +15,7 @@ import io.jangada.server.http.LocalChannel;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.ports.ClientPorts;
 import io.jangada.server.internal.ports.Listening;
+import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.metrics.ServerMetrics;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -24,7 +26,7 @@ import java.util.Optional;
  * ports come first, so that a member whose port is in use writes no data. For the starting thread.
  */
 record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Console console,
-        LongAnswers answers, ResponseBudget budget) {
+        LongAnswers answers, ClientChannels channels) {
 
     /** Opens the client ports, and checks that the peer ports are free. */
     static OpenPorts open(SharedParts shared) throws StartException, IOException {
@@ -41,11 +43,12 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         HttpSite site = new HttpSite(config, shared.options(), shared.member(), metrics,
                 new LocalChannel(registry, metrics, budget),
                 Optional.of(console).filter(Console::isOn));
+        ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(), config.tls().users() == TlsConfig.CertificateUse.USER);
         ClientPorts clients = shared.teardown().own(new ClientPorts(config,
-                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls));
+                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls, channels));
         clients.open();
         shared.teardown().beginWith(clients::leave);
-        return new OpenPorts(clients, registry, site, console, answers, budget);
+        return new OpenPorts(clients, registry, site, console, answers, channels);
     }
 
     private static void checkPeerPorts(ServerConfig config) throws StartException {

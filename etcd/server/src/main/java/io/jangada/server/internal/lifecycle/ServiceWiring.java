@@ -42,10 +42,11 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
             answerer.answer(from, question, reply);
         });
         console.show(traces);
+        ports.channels().resolveWith(tokens);
         return new ClientServices.Parts(member, shared.auth(), tokens,
                 new LeaderCalls(member, desk, host::ask), shared.corruptGuard(),
                 shared.standbyGuard(), ports.answers(),
-                ports.budget(), group.corruption(), host::ask, traces, timelines, sampler, reports,
+                 group.corruption(), host::ask, traces, timelines, sampler, reports,
                 lazy);
     }
 

@@ -1,24 +1,37 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
+import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.server.internal.ports.MemberTls;
+import io.jangada.server.internal.scheduler.Capacities;
+import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.metrics.ServerMetrics;
 
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
 record SharedParts(ServerConfig config, ServerOptions options, ServerThreads threads,
         Teardown teardown, Ending ending, ServerMetrics metrics, MemberTls tls, AuthStore auth,
-        CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member) {
+        CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member, Scheduler scheduler) {
 
     static SharedParts of(ServerConfig config, ServerOptions options, Ending ending) {
         ServerMetrics metrics = new ServerMetrics(config.http().extensiveMetrics());
         ServerThreads threads = new ServerThreads(config, ending::failed);
+        Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(), config.limits()), threads.clock()::nanos);
+        tickLater(scheduler, threads.serverLoop());
         return new SharedParts(config, options, threads, new Teardown(threads), ending, metrics,
                 new MemberTls(config, threads.background()), new AuthStore(), new CorruptGuard(),
-                new StandbyGuard(), new CurrentMember());
+                new StandbyGuard(), new CurrentMember(), scheduler);
+    }
+
+    private static void tickLater(Scheduler scheduler, EventLoop loop) {
+        loop.schedule(() -> {
+            scheduler.tick();
+            tickLater(scheduler, loop);
+        }, Scheduler.TICK.toNanos());
     }
 }

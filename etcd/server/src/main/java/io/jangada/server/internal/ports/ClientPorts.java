@@ -16,6 +16,7 @@ import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.transport.ClientChannels;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,7 +56,7 @@ public final class ClientPorts implements AutoCloseable {
      */
     public ClientPorts(ServerConfig config, EventLoopGroup netty, GatedRegistry registry,
             ServerStreamTracer.Factory metrics, HttpSite site, LongAnswers answers,
-            @Nullable TlsContexts tls) {
+            @Nullable TlsContexts tls, ClientChannels channels) {
         this.config = config;
         this.answers = answers;
         this.netty = netty;
@@ -65,7 +66,7 @@ public final class ClientPorts implements AutoCloseable {
         this.tls = tls;
         this.descriptors = Descriptors.ofProcess();
         this.connections = new ConnectionLimit(
-                Math.min(descriptors.forClients(), config.limits().connectionsMax()));
+                Math.min(descriptors.forClients(), config.limits().connectionsMax()), channels::add);
     }
 
     /**

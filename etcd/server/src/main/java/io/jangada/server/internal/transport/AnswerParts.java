@@ -3,6 +3,7 @@ package io.jangada.server.internal.transport;
 
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -17,14 +18,16 @@ import java.util.concurrent.TimeUnit;
 final class AnswerParts {
     private final Frames frames;
     private final Http2Stream stream;
+    private final Ticket ticket;
     private final LongAnswer answer;
     private final Runnable end;
     private int leftBytes;
 
     /** {@code end} runs after the last part. */
-    AnswerParts(Frames frames, Http2Stream stream, LongAnswer answer, Runnable end) {
+    AnswerParts(Frames frames, Http2Stream stream, Ticket ticket, LongAnswer answer, Runnable end) {
         this.frames = frames;
         this.stream = stream;
+        this.ticket = ticket;
         this.answer = answer;
         this.end = end;
         this.leftBytes = answer.bytes();
@@ -35,7 +38,7 @@ final class AnswerParts {
     }
 
     private void write(ByteBuf data) {
-        ChannelFuture written = frames.data(stream, data);
+        ChannelFuture written = frames.data(stream, data, ticket, ticket.sending(data.readableBytes()));
         if (leftBytes == 0) {
             end.run();
         } else {

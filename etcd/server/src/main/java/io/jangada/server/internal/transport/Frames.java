@@ -2,8 +2,11 @@
 package io.jangada.server.internal.transport;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.scheduler.Turn;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,12 +17,16 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.EventExecutor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the frames of the calls on one connection. It flushes after the tasks that already wait in the loop, so their answers share one
  * system call. Belongs to the connection's loop.
  */
 final class Frames {
+    /** The scheduler learns of a slow reader's progress in such steps. */
+    private static final int PIECE_BYTES = 32 << 10;
+
     private final Http2ConnectionHandler codec;
     private final ChannelHandlerContext context;
     private boolean isFlushDue;
@@ -35,6 +42,10 @@ final class Frames {
         return context.executor();
     }
 
+    Channel channel() {
+        return context.channel();
+    }
+
     /** Any thread. */
     ByteBufAllocator allocator() {
         return context.alloc();
@@ -46,12 +57,25 @@ final class Frames {
         flushSoon();
     }
 
-    /** Releases {@code data}. The future completes when the socket has taken them. */
+    /** Releases {@code data}. When the socket has taken them, {@code sending} ends and the future completes. */
     @CanIgnoreReturnValue
-    ChannelFuture data(Http2Stream stream, ByteBuf data) {
+    ChannelFuture data(Http2Stream stream, ByteBuf data, Ticket ticket, Turn sending) {
         flushSoon();
+        while (data.readableBytes() > PIECE_BYTES) {
+            var ignored = piece(stream, data.readRetainedSlice(PIECE_BYTES), ticket, null);
+        }
+        return piece(stream, data, ticket, sending);
+    }
+
+    private ChannelFuture piece(Http2Stream stream, ByteBuf data, Ticket ticket, @Nullable Turn ending) {
+        int bytes = data.readableBytes();
         return codec.encoder().writeData(context, stream.id(), data, 0, false,
-                context.newPromise());
+                context.newPromise().addListener(done -> {
+                    ticket.sent(done.isSuccess() ? bytes : 0);
+                    if (ending != null) {
+                        ending.end();
+                    }
+                }));
     }
 
     /** {@code written} runs before Netty closes the stream. */
@@ -84,6 +108,19 @@ final class Frames {
         } catch (Http2Exception impossible) {
             throw new IllegalStateException("consumed more than was received", impossible);
         }
+    }
+
+    /** Opens the stream's window for {@code bytes} more, once. So the rest of a large request takes one round trip. */
+    void invite(Http2Stream stream, int bytes) {
+        Http2LocalFlowController flow = codec.decoder().flowController();
+        try {
+            flow.incrementWindowSize(stream, bytes);
+            consume(stream, 0);
+            flow.incrementWindowSize(stream, -bytes); // Netty would refill the larger window.
+        } catch (Http2Exception impossible) {
+            throw new IllegalStateException("a window for " + bytes + " bytes", impossible);
+        }
+        flushSoon();
     }
 
     private void flushSoon() {

@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.scheduler.Turn;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -15,18 +17,21 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches
  * the loop as a single task, when the service closes the call.
  */
 final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
 
     private final Http2Calls connection;
     private final Frames frames;
     private final Http2Stream stream;
-    private final RequestBytes requests;
+    private final RequestFlow<A> requests;
     private final boolean acceptsGzip;
     /** The bytes of a streamed answer that the socket has not taken yet. */
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -43,6 +48,9 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
     private boolean compresses = true;
     private int sent;
 
+    /** A message with its prefix, and the turn that counts its memory. */
+    private record Encoded(ByteBuf data, Turn turn) {}
+
     Http2Call(Http2Calls connection, Http2Stream stream, ServerMethodDefinition<A, B> method,
             CallRequest request) {
         super(method, connection.attributes(), connection.frames().loop(),
@@ -51,32 +59,23 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         this.connection = connection;
         this.frames = connection.frames();
         this.stream = stream;
-        this.requests = new RequestBytes(connection.messageBytesMax(), request.isGzip());
+        this.requests = new RequestFlow<>(this, frames, stream, new RequestBytes(connection.messageBytesMax(), request.isGzip()));
         this.acceptsGzip = request.acceptsGzip();
     }
 
     /** Takes the data of a frame. */
     void receive(ByteBuf data, boolean isLast) {
-        if (isOver()) {
+        if (isOver() || ticket().isClosed()) {
             frames.consume(stream, 0);
             return;
         }
-        requests.add(data, isLast);
-        requestsArrived();
-        requests.keepRest(frames.allocator());
+        requests.receive(data, isLast);
     }
 
-    /* The client gets its window back only while the service asks for requests. Until then, further ones wait at the client. */
     @Override
     @Nullable
     A takeRequest() throws StatusException {
-        int before = requests.count();
-        A request = requests.take(getMethodDescriptor().getRequestMarshaller());
-        if (request != null) {
-            tracer().inboundWireSize(before - requests.count() - Messages.PREFIX_BYTES);
-        }
-        frames.consume(stream, request == null ? 0 : requests.count());
-        return request;
+        return requests.take();
     }
 
     @Override
@@ -98,11 +97,10 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
     public void sendMessage(B message) {
         if (getMethodDescriptor().getType().serverSendsOneMessage()) {
             heldMessage = message;
-        } else if (isOpen()) {
-            ByteBuf encoded = encode(message);
-            int bytes = encoded.readableBytes();
+        } else if (isOpen() && encode(message) instanceof Encoded(ByteBuf data, Turn turn)) {
+            int bytes = data.readableBytes();
             waitingBytes.addAndGet(bytes);
-            write(encoded, () -> frames.data(stream, encoded)
+            write(data, () -> frames.data(stream, data, ticket(), turn)
                     .addListener(done -> written(bytes, done.isSuccess())));
         }
     }
@@ -114,18 +112,24 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         }
     }
 
-    private ByteBuf encode(B message) {
+    /** Null if there is no memory for the message. The call then fails, and sends no later message. */
+    private @Nullable Encoded encode(B message) {
+        Turn turn = ticket().sending(message instanceof MessageLite sized ? sized.getSerializedSize() : 0);
+        if (ticket().isClosed()) {
+            return null;
+        }
         ByteBuf encoded;
         try {
             encoded = Messages.encode(getMethodDescriptor().getResponseMarshaller(), message,
                     isGzip && compresses, frames.allocator());
         } catch (OutOfMemoryError noDirectMemory) {
             reset(); // Otherwise the client would wait for ever, or miss this message.
-            throw noDirectMemory;
+            LOGGER.warn("a response is dropped reason=\"{}\"", noDirectMemory.getMessage());
+            return null;
         }
         tracer().outboundMessage(sent++);
         tracer().outboundWireSize(encoded.readableBytes() - Messages.PREFIX_BYTES);
-        return encoded;
+        return new Encoded(encoded, turn);
     }
 
     /** Runs {@code writing} on the loop, which releases {@code data}. If the call is over by then, this only releases them. */
@@ -147,10 +151,15 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         B message = heldMessage;
         heldMessage = null; // The call exists until the client has read the answer.
         LongAnswer parts = message == null ? null : longAnswer;
-        ByteBuf encoded = message == null || parts != null
-                ? Unpooled.EMPTY_BUFFER
-                : encode(message);
-        write(encoded, () -> {
+        boolean isWhole = message != null && parts == null;
+        Encoded encoded = message != null && isWhole ? encode(message) : null;
+        if (ticket().isClosed() || (isWhole && encoded == null)) {
+            if (encoded != null) {
+                encoded.data.release();
+            }
+            return; // The call fails. The service's status would hide that a message is missing.
+        }
+        write(encoded == null ? Unpooled.EMPTY_BUFFER : encoded.data, () -> {
             isEnding = true;
             if (heldHead != null) {
                 frames.head(stream, heldHead);
@@ -159,8 +168,8 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
                 beginLong(parts, () -> writeEnd(status, trailers));
                 return;
             }
-            if (encoded.isReadable()) {
-                frames.data(stream, encoded);
+            if (encoded != null) {
+                frames.data(stream, encoded.data, ticket(), encoded.turn);
             }
             writeEnd(status, trailers);
         });
@@ -170,7 +179,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         tracer().outboundMessage(sent++);
         tracer().outboundWireSize(answer.bytes());
         connection.longAnswerBegins(stream);
-        new AnswerParts(frames, stream, answer, end).begin();
+        new AnswerParts(frames, stream, ticket(), answer, end).begin();
     }
 
     private void writeEnd(Status status, Metadata trailers) {
@@ -197,10 +206,19 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         }
     }
 
+    /** Ends the call, whose ticket the scheduler has closed. etcd's clients resume a watch after a reset, but not after a refusal. */
+    void refused() {
+        if (isEnding || frames.isWaiting(stream) || !getMethodDescriptor().getType().clientSendsOneMessage()) {
+            reset();
+        } else {
+            fail(refusal());
+        }
+    }
+
     @Override
     void release() {
         requests.release();
-        frames.consume(stream, 0);
+        ticket().close();
     }
 
     @Override

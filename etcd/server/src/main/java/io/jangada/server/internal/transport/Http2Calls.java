@@ -14,6 +14,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -25,6 +26,9 @@ import java.util.function.Consumer;
 
 /** Starts a call for each stream of an HTTP/2 connection, and gives it the stream's frames. Belongs to the connection's loop. */
 public final class Http2Calls extends Http2FrameAdapter {
+    /** What a client may send on a stream before the member asks for it: the default of HTTP/2, and of etcd. */
+    public static final int STREAM_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey callKey;
     private final Frames frames;
@@ -100,7 +104,7 @@ public final class Http2Calls extends Http2FrameAdapter {
                 Http2Call<?, ?> call = new Http2Call<>(this, stream,
                         services.method(request.method()), request);
                 stream.setProperty(callKey, call);
-                call.start(request.metadata(),
+                call.start(request.metadata(), ClientChannel.openCall(frames.channel(), request.metadata(), call::refused),
                         context -> context.withValue(AnswerStream.TRANSPORT, call));
             } catch (StatusException malformed) {
                 refuse(stream, HttpResponseStatus.OK, malformed.getStatus());

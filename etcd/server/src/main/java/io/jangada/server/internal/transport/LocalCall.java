@@ -12,6 +12,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.internal.ConsoleCertificate;
+import io.jangada.server.internal.scheduler.Ticket;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -67,7 +68,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
             ClientCall.Listener<Message> caller) {
         LocalCall<?, ?> call = new LocalCall<>(services,
                 withoutPort(services.method(method.getFullMethodName())), method, origin, caller);
-        call.start(origin.metadata, context -> ConsoleCertificate.told(context, origin.metadata));
+        call.start(origin.metadata, Ticket.UNSCHEDULED, context -> ConsoleCertificate.told(context, origin.metadata));
         return call;
     }
 

@@ -4,6 +4,7 @@ package io.jangada.server.internal.transport;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.jangada.server.internal.scheduler.Lane;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -17,6 +18,7 @@ final class RequestBytes {
     /** Whether {@link #bytes} belong to the frame that is being read. Most requests are taken from there, without a copy. */
     private boolean isBorrowed;
     private boolean isEnded;
+    private int lastPlainBytes;
 
     RequestBytes(int messageBytesMax, boolean mayBeGzip) {
         this.messageBytesMax = messageBytesMax;
@@ -33,11 +35,12 @@ final class RequestBytes {
             return;
         }
         if (bytes.discardSomeReadBytes().writableBytes() < data.readableBytes()) {
-            // The buffer doubles, but not beyond the end of its message.
+            // The buffer doubles up to the window, and then grows to the end of its message, which has its turn by then.
             long needed = (long) bytes.writerIndex() + data.readableBytes();
-            long end = bytes.readerIndex() + Messages.PREFIX_BYTES + nextLength();
-            bytes.capacity(Math.clamp(end < needed ? 2 * needed : Math.min(2 * needed, end), 0,
-                    Integer.MAX_VALUE));
+            long end = bytes.readerIndex() + Messages.PREFIX_BYTES + Math.min(messageBytesMax, nextLength());
+            bytes.capacity((int) (needed > Http2Calls.STREAM_WINDOW_BYTES
+                    ? Math.max(needed, end)
+                    : Math.min(2 * needed, Http2Calls.STREAM_WINDOW_BYTES)));
         }
         bytes.writeBytes(data);
     }
@@ -53,19 +56,44 @@ final class RequestBytes {
     }
 
     /**
+     * The size of the next message without compression, as far as the bytes tell; 0 until its prefix has arrived.
+     *
+     * @throws StatusException if it is too long
+     */
+    int nextPlainBytes() throws StatusException {
+        int length = checkedLength();
+        if (!mayBeGzip || length < Integer.BYTES || bytes.getByte(bytes.readerIndex()) == 0) {
+            return length;
+        }
+        if (missingBytes() > 0) {
+            return length > Lane.SMALL_BYTES_MAX ? messageBytesMax : length;
+        }
+        // The last four bytes have the size (RFC 1952, 2.3.1: ISIZE).
+        return Math.clamp(bytes.getUnsignedIntLE(bytes.readerIndex() + Messages.PREFIX_BYTES + length - Integer.BYTES), length, messageBytesMax);
+    }
+
+    /** The size of the message that was taken last, without compression. */
+    int lastPlainBytes() {
+        return lastPlainBytes;
+    }
+
+    /** The bytes of the next message that have not arrived. */
+    int missingBytes() {
+        return Math.clamp(Messages.PREFIX_BYTES + nextLength() - count(), 0, Integer.MAX_VALUE);
+    }
+
+    /** The memory of the buffer. */
+    int ownBytes() {
+        return isBorrowed ? 0 : bytes.capacity();
+    }
+
+    /**
      * Takes the next message; null if it has not arrived in full.
      *
      * @throws StatusException if it is malformed or too long
      */
     <T> @Nullable T take(MethodDescriptor.Marshaller<T> marshaller) throws StatusException {
-        long length = nextLength();
-        if (length > messageBytesMax) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "gRPC message exceeds maximum size " + messageBytesMax + ": " + length)
-                    .asException();
-        }
-        if (count() < Messages.PREFIX_BYTES + length) {
+        if (count() < Messages.PREFIX_BYTES + checkedLength()) {
             if (isEnded && count() > 0) {
                 throw Status.INTERNAL.withDescription("the stream ends inside a message")
                         .asException();
@@ -79,12 +107,24 @@ final class RequestBytes {
                     .asException();
         }
         ByteBuf encoded = bytes.readSlice(bytes.readInt());
-        T message = Messages.decode(marshaller,
-                flag == 0 ? encoded : Messages.gunzip(encoded, messageBytesMax));
+        ByteBuf plain = flag == 0 ? encoded : Messages.gunzip(encoded, messageBytesMax);
+        lastPlainBytes = plain.readableBytes();
+        T message = Messages.decode(marshaller, plain);
         if (count() == 0) {
             release();
         }
         return message;
+    }
+
+    private int checkedLength() throws StatusException {
+        long length = nextLength();
+        if (length > messageBytesMax) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "gRPC message exceeds maximum size " + messageBytesMax + ": " + length)
+                    .asException();
+        }
+        return (int) length;
     }
 
     /** 0 until the prefix has arrived. */

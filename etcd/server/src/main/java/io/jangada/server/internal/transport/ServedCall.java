@@ -11,6 +11,9 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Ticket;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.UnaryOperator;
@@ -27,12 +30,16 @@ import org.slf4j.LoggerFactory;
  */
 abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
+    private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream",
+            "etcdserverpb.Maintenance/Hash", "etcdserverpb.Maintenance/HashKV");
 
     private final ServerMethodDefinition<A, B> method;
     private final Attributes attributes;
     private final Executor loop;
     private final ServerStreamTracer tracer;
     private final Context.CancellableContext lifetime;
+    /** Written before the service is called; read by any thread. */
+    private Ticket ticket = Ticket.UNSCHEDULED;
     private Context context;
     private ServerCall.Listener<A> service = new ServerCall.Listener<>() {};
     /** The number of requests that the service has asked for, and not got yet. */
@@ -79,11 +86,16 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
     abstract void release();
 
     /** Calls the service. {@code values} adds to its context. */
-    final void start(Metadata headers, UnaryOperator<Context> values) {
-        context = values.apply(lifetime);
+    final void start(Metadata headers, Ticket own, UnaryOperator<Context> values) {
+        ticket = own;
+        context = values.apply(lifetime.withValue(Ticket.KEY, own));
         tracer.serverCallStarted(new TracedCall());
         if (lifetime.isCancelled()) {
             expire();
+            return;
+        }
+        if (!own.isWithinRate(getMethodDescriptor())) {
+            fail(EtcdError.TOO_MANY_REQUESTS.status());
             return;
         }
         if (lifetime.getDeadline() != null) {
@@ -133,15 +145,23 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
 
     private void passRequests() throws StatusException {
         A request;
-        while (isOpen() && wanted > 0 && (request = takeRequest()) != null) {
+        while (isOpen() && !ticket.isClosed() && wanted > 0 && (request = takeRequest()) != null) {
             wanted--;
             tracer.inboundMessage(received++);
             service.onMessage(request);
         }
-        if (isOpen() && !isHalfClosed && areRequestsOver()) {
+        if (isOpen() && !ticket.isClosed() && !isHalfClosed && areRequestsOver()) {
             isHalfClosed = true;
             service.onHalfClose();
         }
+    }
+
+    /** The status of a call that the scheduler has ended. It looks like a refusal only if the call has certainly changed nothing. */
+    final Status refusal() {
+        MethodDescriptor<A, B> called = getMethodDescriptor();
+        boolean hasBegun = called.getType().clientSendsOneMessage() ? isHalfClosed : received > 0;
+        boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite() && !READS.contains(called.getFullMethodName());
+        return (mayHaveWritten ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).status();
     }
 
     /** Ends the call for both sides. */
@@ -196,6 +216,10 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
 
     final boolean isOver() {
         return isOver;
+    }
+
+    final Ticket ticket() {
+        return ticket;
     }
 
     final Context lifetime() {
