@@ -188,7 +188,7 @@ class Http2ServerTest {
     void deadlineEndsACallWhoseClientDoesNot() {
         begin(1, headers(WATCH).set("grpc-timeout", "50S"));
         pass(MINUTE);
-        assertThat(frames).containsExactly("end 4 context deadline exceeded");
+        assertThat(frames).containsExactly("reset 8");
         assertThat(events).endsWith("cancel");
     }
 

@@ -206,6 +206,13 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         }
     }
 
+    /* The client's own timer runs too. After a reset, it reports the same error whichever is first (grpc-go: operateHeaders). */
+    @Override
+    void expire() {
+        cancelled(EXPIRED);
+        frames.reset(stream, Http2Error.CANCEL);
+    }
+
     /** Ends the call, whose ticket the scheduler has closed. etcd's clients resume a watch after a reset, but not after a refusal. */
     void refused() {
         if (isEnding || frames.isWaiting(stream) || !getMethodDescriptor().getType().clientSendsOneMessage()) {

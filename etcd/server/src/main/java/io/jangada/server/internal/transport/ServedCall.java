@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
+    static final Status EXPIRED = Status.DEADLINE_EXCEEDED
+            .withDescription("context deadline exceeded");
     private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream",
             "etcdserverpb.Maintenance/Hash", "etcdserverpb.Maintenance/HashKV");
 
@@ -91,7 +93,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         context = values.apply(lifetime.withValue(Ticket.KEY, own));
         tracer.serverCallStarted(new TracedCall());
         if (lifetime.isCancelled()) {
-            expire();
+            fail(EXPIRED);
             return;
         }
         if (!own.isWithinRate(getMethodDescriptor())) {
@@ -99,7 +101,11 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
             return;
         }
         if (lifetime.getDeadline() != null) {
-            lifetime.addListener(ended -> expire(), Runnable::run);
+            lifetime.addListener(ended -> {
+                if (!isOver) {
+                    expire();
+                }
+            }, Runnable::run);
         }
         run(() -> {
             service = method.getServerCallHandler().startCall(this, headers);
@@ -107,10 +113,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         });
     }
 
-    private void expire() {
-        if (!isOver) {
-            fail(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
-        }
+    /** Ends the call, whose deadline has passed while it was served. */
+    void expire() {
+        fail(EXPIRED);
     }
 
     /** Gives the service the requests that it has asked for. */
