@@ -89,6 +89,7 @@ import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Inspection;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.raftnode.trace.internal.Inside;
+import io.jangada.raftnode.trace.internal.LogListener;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -134,6 +135,7 @@ public final class RunningNode<R> {
     private final Outbox outbox;
     private final Inbox inbox;
     private final GroupLog log;
+    private final LogListeners logListeners = new LogListeners();
     private final LocalReads reads;
     private final Sleep sleep;
     private final Leadership leadership;
@@ -364,6 +366,7 @@ public final class RunningNode<R> {
      */
     private void handle(Ready ready) {
         timeline.ready(ready, core.term());
+        logListeners.handle(ready);
         if (core.term() != group.status().term()) {
             loop.handle(new GroupEvent.TermChanged(core.term()));
         }
@@ -471,6 +474,10 @@ public final class RunningNode<R> {
 
     public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {
         return new RecoveryPlanner(this, health).plan(ended);
+    }
+
+    public void addLogListener(LogListener listener) {
+        loop.execute(() -> logListeners.add(listener, core.basicStatus().last().index()));
     }
 
     public GroupDetails details() {

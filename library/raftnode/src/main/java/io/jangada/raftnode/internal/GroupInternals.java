@@ -5,10 +5,12 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.trace.internal.Inside;
+import io.jangada.raftnode.trace.internal.LogListener;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.OptionalLong;
@@ -64,6 +66,19 @@ public final class GroupInternals {
     /** Says whether nobody reads this member's state. The member is not lazy at first. One thread at a time. */
     public void lazy(boolean now) {
         node.gossip().laziness().lazy(now);
+    }
+
+    /** Lets {@code listener} follow the log until the group stops. */
+    public void addLogListener(LogListener listener) {
+        node.addLogListener(listener);
+    }
+
+    /**
+     * Gets the leader's commit index, once a quorum has confirmed that leader after this call (Raft thesis 6.4). Unlike a read, it does not
+     * wait for the state machine. Any thread may complete the future.
+     */
+    public CompletableFuture<ReadResult> confirmLeader() {
+        return node.reads().confirmLeader();
     }
 
     /** Replaces the addresses of {@code members}, for a state machine that keeps them and is up to date. */

@@ -121,7 +121,14 @@ public final class LocalReads implements GroupPart {
     /** Waits until a read is linearizable, but not for the apply loop's turn. Any thread may complete the future. */
     public CompletableFuture<ReadResult> readIndex() {
         CompletableFuture<ReadResult> permit = new GuardedFuture<>();
-        begin(permit, () -> joinRound(permit, false));
+        begin(permit, () -> joinRound(permit, ReadRounds.Need.APPLIED_INDEX));
+        return permit;
+    }
+
+    /** Waits until a quorum has confirmed the leader, but not for the state machine. Any thread may complete the future. */
+    public CompletableFuture<ReadResult> confirmLeader() {
+        CompletableFuture<ReadResult> permit = new GuardedFuture<>();
+        begin(permit, () -> joinRound(permit, ReadRounds.Need.QUORUM));
         return permit;
     }
 
@@ -151,11 +158,11 @@ public final class LocalReads implements GroupPart {
                 confirmed(asked);
             }
         });
-        joinRound(permit, true);
+        joinRound(permit, ReadRounds.Need.APPLY_LOOP);
     }
 
-    private void joinRound(CompletableFuture<ReadResult> permit, boolean needsApplyLoop) {
-        rounds.read(new ReadRounds.Read(permit, loop.now() + timeoutTicks, needsApplyLoop),
+    private void joinRound(CompletableFuture<ReadResult> permit, ReadRounds.Need need) {
+        rounds.read(new ReadRounds.Read(permit, loop.now() + timeoutTicks, need),
                 group.status().leader());
     }
 

@@ -29,12 +29,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadRounds {
 
-    /**
-     * One read.
-     *
-     * @param needsApplyLoop whether only the apply loop may permit it. Otherwise the node loop does, if the index is already applied
-     */
-    record Read(CompletableFuture<ReadResult> future, long deadlineTick, boolean needsApplyLoop) {}
+    /** The last thing that a read waits for. */
+    enum Need {
+        /** A quorum has confirmed the index. */
+        QUORUM,
+        /** The index is applied. If it already is, the node loop permits the read. */
+        APPLIED_INDEX,
+        /** The index is applied, and the apply loop permits the read. */
+        APPLY_LOOP
+    }
+
+    /** One read. */
+    record Read(CompletableFuture<ReadResult> future, long deadlineTick, Need need) {}
 
     /**
      * Reads that share one confirmation by a quorum. The list only changes on the node loop, and
@@ -67,10 +73,11 @@ public final class ReadRounds {
          * Like {@link #ready}, for the reads that need not wait for the apply loop's turn. Node
          * loop.
          */
-        void readyAtOnce(long index) {
+        void readyAtOnce(long index, long appliedIndex) {
             ReadResult ready = new ReadResult.Ready(index);
             for (Read read : reads) {
-                if (!read.needsApplyLoop()) {
+                if (read.need() == Need.QUORUM
+                        || (read.need() == Need.APPLIED_INDEX && appliedIndex >= index)) {
                     read.future().complete(ready);
                 }
             }
@@ -124,7 +131,8 @@ public final class ReadRounds {
     /** Begins {@code read}; any thread. */
     void read(Read read, long leader) {
         CompletableFuture<ReadResult> future = read.future();
-        if (count.incrementAndGet() > countMax) {
+        // Reads that wait for a slow state machine must leave room for those that do not.
+        if (count.incrementAndGet() > (read.need() == Need.QUORUM ? 2L * countMax : countMax)) {
             count.decrementAndGet();
             future.complete(new ReadResult.Refused(DropReason.OVERLOADED, leader));
             return;
@@ -184,9 +192,7 @@ public final class ReadRounds {
             return;
         }
         round = null;
-        if (applied.index() >= state.index()) {
-            current.readyAtOnce(state.index());
-        }
+        current.readyAtOnce(state.index(), applied.index());
         if (!current.isOver()) {
             confirmed.add(current);
             applied.await(state.index(), current);

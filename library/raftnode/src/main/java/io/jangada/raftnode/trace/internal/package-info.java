@@ -1,4 +1,4 @@
-/** The inside of a running group, for the server's console. For Jangada's own modules: this is no API, and may change in any release. */
+/** The inside of a running group, for the server. For Jangada's own modules: this is no API, and may change in any release. */
 @NullMarked
 package io.jangada.raftnode.trace.internal;
 
