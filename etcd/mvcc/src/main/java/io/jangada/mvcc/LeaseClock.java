@@ -113,6 +113,14 @@ public final class LeaseClock {
         }
     }
 
+    /** Lets a lease expire at once, so that it can no longer be renewed. Does nothing if it has expired already, or does not exist. */
+    public void expire(long id, long nowNanos) {
+        Deadline deadline = byId.get(id);
+        if (deadline != null && !deadline.isExpired) {
+            set(new Deadline(nowNanos, id, deadline.ttlSeconds, true));
+        }
+    }
+
     /**
      * Renews a lease.
      *

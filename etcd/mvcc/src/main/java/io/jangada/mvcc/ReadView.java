@@ -91,9 +91,19 @@ public final class ReadView implements AutoCloseable {
         return reads.lease(id);
     }
 
+    /** The grant index of the lease {@code id}; 0 if it has none, or there is no such lease. */
+    public long leaseGrantIndex(long id) {
+        return reads.leaseGrantIndex(id);
+    }
+
     /** All leases, in ascending order of unsigned IDs. */
     public List<Lease> leases() {
         return reads.leases();
+    }
+
+    /** The number of leases, but at most {@code countMax}. Reads one row for each. */
+    public long leaseCount(long countMax) {
+        return reads.leaseCount(countMax);
     }
 
     /**

@@ -250,6 +250,10 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return reader.get(Table.LEASE, Rows.number(id)).map(Lease::decode);
     }
 
+    long leaseGrantIndex(long id) {
+        return reader.get(Table.LEASE, Rows.number(id)).map(Lease::grantIndex).orElse(0L);
+    }
+
     List<Lease> leases() {
         List<Lease> leases = new ArrayList<>();
         try (Cursor rows = reader.cursor(Table.LEASE, ByteString.EMPTY, ByteString.EMPTY)) {
@@ -258,6 +262,16 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             }
         }
         return leases;
+    }
+
+    long leaseCount(long countMax) {
+        long count = 0;
+        try (Cursor rows = reader.cursor(Table.LEASE, ByteString.EMPTY, ByteString.EMPTY)) {
+            for (; count < countMax && rows.isValid(); rows.next()) {
+                count++;
+            }
+        }
+        return count;
     }
 
     Map<Long, Long> leaseCheckpoints() {

@@ -214,7 +214,7 @@ public final class WriteTxn {
     /** The grant index of the lease {@code id}; 0 if it has none, or there is no such lease. */
     public long leaseGrantIndex(long id) {
         checkLive();
-        return reader.get(Table.LEASE, Rows.number(id)).map(Lease::grantIndex).orElse(0L);
+        return reads().leaseGrantIndex(id);
     }
 
     /**
