@@ -104,10 +104,10 @@ final class SimulatedClient {
         SimulatedMember process = renewals.oneOf(processes);
         long askedNanos = world.loops().clock().nanos();
         world.later(renewals.span(QUICK, SLOW), () -> process.service().execute(
-                () -> process.member().readIndex(() -> process.leases().renew(lease,
+                () -> process.leases().renew(lease,
                         ttl -> ttl.ifPresent(seconds -> world.later(renewals.span(QUICK, SLOW),
                                 () -> expiries.keptAlive(lease, seconds, askedNanos))),
-                        () -> {}), refused -> {})));
+                        () -> {})));
     }
 
     private void ask(List<SimulatedMember> processes, Request request, Consumer<Response> then) {

@@ -371,6 +371,11 @@ final class SimulatedMember {
         }
 
         @Override
+        public void leasePartlyRevoked(long lease) {
+            leases.partlyRevoked(lease);
+        }
+
+        @Override
         public void leaseRevoked(long lease) {
             leases.revoked(lease);
         }

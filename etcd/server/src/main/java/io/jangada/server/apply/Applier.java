@@ -47,6 +47,7 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.apply.internal.GraceRecord;
+import io.jangada.server.apply.internal.RevocationMarks;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthOutcome;
 import io.jangada.server.auth.AuthStore;
@@ -465,8 +466,13 @@ public final class Applier implements StateMachine<ApplyResult> {
             List<Runnable> effects) {
         MessageLite result = inTxn(batch,
                 txn -> new LeaseApplier(txn, rules, entry).revoke(request, allowance));
+        long lease = request.getLeaseRevoke().getID();
         if (result instanceof LeaseRevokeResponse) {
-            effects.add(() -> observer.leaseRevoked(request.getLeaseRevoke().getID()));
+            RevocationMarks.remove(batch, lease);
+            effects.add(() -> observer.leaseRevoked(lease));
+        } else if (rules.hasGrantIndexes()) {
+            RevocationMarks.set(batch, lease, entry.index(), standby.getAttempt());
+            effects.add(() -> observer.leasePartlyRevoked(lease));
         }
         return result;
     }

@@ -30,6 +30,9 @@ public interface ApplyObserver {
     /** A lease was granted. */
     default void leaseGranted(long id, long ttlSeconds) {}
 
+    /** A revocation has deleted some keys of a lease. Further entries must delete the rest. */
+    default void leasePartlyRevoked(long id) {}
+
     /** A lease was revoked. */
     default void leaseRevoked(long id) {}
 

@@ -52,9 +52,8 @@ public final class LeaderDesk implements Answerer {
             return;
         }
         switch (question) {
-            case LeaderQuestion.Renew(long lease) -> member.readIndex(() -> leases.renew(lease,
-                    seconds -> answer.accept(new LeaderAnswer.Time(seconds)), again),
-                    error -> again.run());
+            case LeaderQuestion.Renew(long lease) -> leases.renew(lease,
+                    seconds -> answer.accept(new LeaderAnswer.Time(seconds)), again);
             case LeaderQuestion.Remaining(long lease) -> member
                     .readIndex(() -> leases.remaining(lease,
                             nanos -> answer.accept(new LeaderAnswer.Time(nanos)), again),

@@ -1,21 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lease;
 
-import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseCheckpoint;
 import io.jangada.api.etcd.LeaseCheckpointRequest;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.ProposalResult;
-import io.jangada.server.apply.ApplyResult;
-import io.jangada.server.auth.Caller;
-import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Stores the remaining times of leases through the log, and removes them before renewals (ADR 22). Serves one term of a leader. Server
@@ -23,7 +18,7 @@ import java.util.Set;
  *
  * <p>The next leader trusts a checkpoint. So no client may learn of a renewal while an older
  * checkpoint is stored, or may still be committed. A lease therefore counts as having a checkpoint
- * from the proposal on, whatever its outcome, until a later removal is applied. Only one entry is
+ * from the proposal on, whatever its outcome, until a later removal is committed. Only one entry is
  * under way at a time, and the log has a leader's own entries in the order of their proposals.
  */
 final class Checkpoints {
@@ -32,9 +27,8 @@ final class Checkpoints {
     /** The number of renewals that may wait for a removal. */
     static final int WAITING_MAX = 65_536;
 
-    private final LocalMember member;
-    private final EventLoop loop;
-    private final long term;
+    private final LeaderTerm term;
+    private final LeaseEntries entries;
     private final CheckpointSchedule schedule;
     private final Set<Long> mayBeStored;
     /**
@@ -50,14 +44,13 @@ final class Checkpoints {
     private record Renewal(Runnable removed, Runnable failed) {}
 
     /**
-     * Starts a term. {@code stored} has the leases that have a checkpoint once all entries of
+     * Starts a term. {@code stored} has the leases that may have a checkpoint once all entries of
      * earlier terms are applied.
      */
-    Checkpoints(LocalMember member, EventLoop loop, long term, CheckpointSchedule schedule,
+    Checkpoints(LeaderTerm term, LeaseEntries entries, CheckpointSchedule schedule,
             Set<Long> stored) {
-        this.member = member;
-        this.loop = loop;
         this.term = term;
+        this.entries = entries;
         this.schedule = schedule;
         this.mayBeStored = new HashSet<>(stored);
     }
@@ -85,6 +78,11 @@ final class Checkpoints {
         waitingCount++;
         waiting.computeIfAbsent(id, ignored -> new ArrayList<>()).add(new Renewal(removed, failed));
         proposeNext();
+    }
+
+    /** A lease was renewed, so its next checkpoint is due a whole interval later. */
+    void renewed(long id) {
+        schedule.restart(id);
     }
 
     /** A lease was revoked, and its checkpoint with it. */
@@ -118,24 +116,24 @@ final class Checkpoints {
         }
     }
 
-    private void propose(List<LeaseCheckpoint> checkpoints, long grantIndexMax, Runnable applied) {
+    /* The commit is enough: every later leader applies the entry before it follows a checkpoint. */
+    private void propose(List<LeaseCheckpoint> checkpoints, long grantIndexMax, Runnable committed) {
         isProposing = true;
-        Bytes command = Bytes.wrap(InternalRaftRequest.newBuilder()
-                .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
-                .setLeaseCheckpoint(
-                        LeaseCheckpointRequest.newBuilder().addAllCheckpoints(checkpoints))
-                .setGrantIndexMax(grantIndexMax).build().toByteArray());
-        var ignored = member.node().propose(command)
-                .whenComplete((result, failure) -> loop.execute(() -> {
-                    isProposing = false;
-                    if (result instanceof ProposalResult.Applied<ApplyResult> entry
-                            && entry.result() instanceof ApplyResult.Done) {
-                        applied.run();
-                        proposeNext();
-                    } else {
-                        giveUp(); // Checkpoints stay due, so the keeper's next check tries again.
-                    }
-                }));
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        var unusedEnd = outcome.thenAccept(isCommitted -> term.loop().execute(() -> {
+            isProposing = false;
+            if (isCommitted) {
+                committed.run();
+                proposeNext();
+            } else {
+                giveUp(); // Checkpoints stay due, so the keeper's next check tries again.
+            }
+        }));
+        Bytes command = entries.awaitCommit(term.newEntry(grantIndexMax).setLeaseCheckpoint(
+                LeaseCheckpointRequest.newBuilder().addAllCheckpoints(checkpoints)),
+                () -> outcome.complete(true));
+        var ignored = term.member().node().propose(command)
+                .whenComplete((result, failure) -> outcome.complete(false));
     }
 
     private void removed(long id) {

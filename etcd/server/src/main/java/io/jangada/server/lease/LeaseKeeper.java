@@ -1,27 +1,22 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lease;
 
-import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.api.etcd.LeaseRevokeRequest;
-import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.LeaseClock;
 import io.jangada.mvcc.ReadView;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.internal.AppliedRecord;
-import io.jangada.server.auth.Caller;
-import io.jangada.server.internal.admission.RevocationAdmission;
+import io.jangada.server.apply.internal.RevocationMarks;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,25 +26,28 @@ import org.jspecify.annotations.Nullable;
  * leader's term. So a leader that was deposed without knowing it cannot end leases that its successor has renewed. The server loop owns all
  * state; any thread may call the methods.
  *
- * <p>A new leader gives each lease its full time, or the time of its {@linkplain Checkpoints checkpoint}.
+ * <p>A new leader gives each lease its full time, or the time of its {@linkplain Checkpoints checkpoint}. It finishes the revocations that have
+ * begun. ADR 34 says why {@link Renewals} need not wait for the apply loop.
  */
 public final class LeaseKeeper {
     private static final long CHECK_NANOS = Duration.ofMillis(500).toNanos();
-    private static final int REVOKES_PER_CHECK = 500;
 
     private final EventLoop loop;
     private final Clock time;
     private final LeaseClock clock = new LeaseClock(Duration.ofSeconds(3).toNanos());
-    private final LongAdder renewals = new LongAdder();
+    private final LongAdder renewalCount = new LongAdder();
     private final LongAdder expirations = new LongAdder();
     private final CheckpointSchedule schedule;
+    private final LeaseEntries entries = new LeaseEntries();
     private @Nullable LocalMember member;
-    /** Present while this member leads and has applied the log up to {@link #inheritedIndex}. */
+    /* These two are present while this member leads. */
+    private @Nullable LeaderTerm term;
+    private @Nullable Expiry expiry;
+    /* These two are present once the leader knows which leases may have a checkpoint. */
     private @Nullable Checkpoints checkpoints;
-    /** No entry of an earlier term than {@link #term} comes after this index. */
-    private long inheritedIndex;
-    /** The term in which the deadlines were computed. */
-    private long term;
+    private @Nullable Renewals renewals;
+    /** Whether this member leads, has applied the entries of earlier terms, and follows their checkpoints. */
+    private boolean hasCaughtUp;
     /** The time at which the next check is due. */
     private long dueNanos;
     private boolean isStandby;
@@ -83,6 +81,9 @@ public final class LeaseKeeper {
     /** Starts to check for expired leases. */
     public void start(LocalMember of) {
         loop.execute(() -> {
+            if (member == null) {
+                GroupInternals.of(of.node()).addLogListener(entries);
+            }
             member = of;
             dueNanos = time.nanos();
             check(of);
@@ -102,9 +103,13 @@ public final class LeaseKeeper {
         long applied = status.applied();
         // This task runs after the queued grants and revocations up to that index.
         loop.execute(() -> {
-            maybeLoadCheckpoints(of, applied);
-            if (!isStandby) {
-                revokeExpired(of, applied);
+            entries.appliedTo(applied);
+            maybeLoadCheckpoints(applied);
+            if (renewals != null) {
+                renewals.extendOpen();
+            }
+            if (expiry != null && !isStandby) {
+                expiry.check(clock, time.nanos(), applied);
                 storeCheckpoints(of, applied);
             }
         });
@@ -112,39 +117,13 @@ public final class LeaseKeeper {
         loop.schedule(() -> check(of), CHECK_NANOS);
     }
 
-    /* A new leader renews no lease until it has applied the entries of its predecessors. So that time does not count. */
+    /* A new leader may be unable to renew leases until it has applied the entries of its predecessors. So that time does not count. */
     private boolean isCatchingUp(RaftStatus status) {
-        return clock.isLeading() && status.applied() < inheritedIndex;
+        return term != null && status.applied() < term.inheritedIndex();
     }
 
-    /*
-     * Proposes to revoke the expired leases. Before a revocation is applied, a client or an earlier
-     * attempt may end the lease, and a client may grant its ID again. So the entry names the last
-     * index whose leases the clock knows.
-     */
-    private void revokeExpired(LocalMember of, long applied) {
-        for (long id : clock.expired(time.nanos(), REVOKES_PER_CHECK)) {
-            InternalRaftRequest revocation = InternalRaftRequest.newBuilder()
-                    .setHeader(Caller.MEMBER.header().toBuilder().setTerm(term))
-                    .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(id))
-                    .setGrantIndexMax(applied).build();
-            // Until the lease has ended, the clock reports it again.
-            RevocationAdmission.nextEntry(of, revocation, next -> propose(of, next), refusal -> {});
-        }
-    }
-
-    private void propose(LocalMember of, InternalRaftRequest revocation) {
-        var ignored = of.node().propose(Bytes.wrap(revocation.toByteArray())).thenAccept(result -> {
-            if (result instanceof ProposalResult.Applied<ApplyResult> entry
-                    && entry.result() instanceof ApplyResult.Done done
-                    && done.response() instanceof LeaseRevokeResponse) {
-                expirations.increment();
-            }
-        });
-    }
-
-    /* If the machine was suspended or overloaded, this member received no renewals in that time. Renewals that wait now take effect only
-     * after this check, since each needs a quorum first. If all members were suspended together, this one still leads, and would end leases
+    /* If the machine was suspended or overloaded, this member received no renewals in that time. Renewals that wait in the sockets
+     * arrive only after this check. If all members were suspended together, this one still leads, and would end leases
      * that its clients still use. So all leases get the lost time in addition. */
     private void postponeAfterStall() {
         long lateNanos = time.nanos() - dueNanos;
@@ -161,20 +140,21 @@ public final class LeaseKeeper {
         RaftStatus status = of.status();
         if (!status.isLeader() || status.stopped()) {
             demote();
-        } else if (!clock.isLeading() || status.term() != term) {
+        } else if (term == null || !term.lastsIn(status)) {
             demote();
             promote(of, status);
         }
     }
 
     private void promote(LocalMember of, RaftStatus status) {
-        term = status.term();
-        inheritedIndex = status.last().index();
+        term = new LeaderTerm(of, loop, status.term(), status.last().index());
+        expiry = new Expiry(term, expirations);
         try (ReadView view = of.store().view()) {
             List<Lease> leases = view.leases();
             clock.promote(leases, time.nanos(), electionNanos(of));
             leases.forEach(lease -> schedule.restart(lease.id()));
         }
+        RevocationMarks.leases(of.store()).forEach(id -> clock.expire(id, time.nanos()));
     }
 
     private static long electionNanos(LocalMember of) {
@@ -184,34 +164,62 @@ public final class LeaseKeeper {
     private void demote() {
         clock.demote();
         schedule.clear();
-        if (checkpoints != null) {
+        term = null;
+        hasCaughtUp = false;
+        if (expiry != null) {
+            expiry.stop();
+            expiry = null;
+        }
+        if (renewals != null && checkpoints != null) {
+            renewals.stop();
             checkpoints.giveUp();
+            renewals = null;
             checkpoints = null;
         }
     }
 
     /* At its election, a leader's store may still have a checkpoint that a later entry removes for a renewal, or lack one that a later
-     * entry stores. So the leader reads them only after it has applied all entries of its predecessors. */
-    private void maybeLoadCheckpoints(LocalMember of, long applied) {
-        if (checkpoints != null || !clock.isLeading() || applied < inheritedIndex
-                || of.status().stopped()) {
+     * entry stores. So renewals reckon with both, and the leader shortens leases only after it has applied the entries of its predecessors. */
+    private void maybeLoadCheckpoints(long applied) {
+        LeaderTerm now = term;
+        if (now == null || hasCaughtUp || now.member().status().stopped()) {
             return;
         }
-        try (ReadView view = of.store().view()) {
+        hasCaughtUp = applied >= now.inheritedIndex();
+        if (checkpoints != null && !hasCaughtUp) {
+            return;
+        }
+        // In this order: entries that become unknown leave the list.
+        Set<Long> possible = new HashSet<>(entries.checkpointedAfter(applied));
+        if (!hasCaughtUp && applied < entries.unknownIndex()) {
+            return;
+        }
+        try (ReadView view = now.member().store().view()) {
             Map<Long, Long> stored = view.leaseCheckpoints();
-            long fromNanos = time.nanos() + electionNanos(of);
-            stored.forEach((id, seconds) -> clock.shorten(id, seconds, fromNanos));
-            checkpoints = new Checkpoints(of, loop, term, schedule, stored.keySet());
-            if (isStandby) { // They are from before a switch, and would shorten the leases after the next one.
-                for (long id : stored.keySet()) {
-                    checkpoints.remove(id, () -> {}, () -> {});
-                }
+            if (checkpoints == null) {
+                possible.addAll(stored.keySet());
+                checkpoints = new Checkpoints(now, entries, schedule, possible);
+                renewals = new Renewals(now, entries, checkpoints, clock, time);
+            }
+            if (hasCaughtUp) {
+                follow(stored, checkpoints, time.nanos() + electionNanos(now.member()));
             }
         }
     }
 
+    private void follow(Map<Long, Long> stored, Checkpoints ofTerm, long fromNanos) {
+        stored.forEach((id, seconds) -> {
+            if (ofTerm.mayExist(id)) { // Otherwise a renewal has committed its removal.
+                clock.shorten(id, seconds, fromNanos);
+            }
+            if (isStandby) { // It is from before a switch, and would shorten the lease after the next one.
+                ofTerm.remove(id, () -> {}, () -> {});
+            }
+        });
+    }
+
     private void storeCheckpoints(LocalMember of, long applied) {
-        if (checkpoints == null || !schedule.isAnyDue() || of.status().stopped()) {
+        if (checkpoints == null || !hasCaughtUp || !schedule.isAnyDue() || of.status().stopped()) {
             return;
         }
         try (ReadView view = of.store().view()) {
@@ -257,19 +265,30 @@ public final class LeaseKeeper {
         });
     }
 
+    /** A revocation has deleted some keys of a lease. The leader renews the lease no more, and deletes the rest. */
+    public void partlyRevoked(long id) {
+        loop.execute(() -> clock.expire(id, time.nanos()));
+    }
+
     /** A lease was revoked. */
     public void revoked(long id) {
         loop.execute(() -> {
             clock.revoked(id);
             schedule.restart(id);
-            if (checkpoints != null) {
+            if (expiry != null) {
+                expiry.revoked(id);
+            }
+            // Entries of earlier terms may still grant the ID again, and store a checkpoint for it.
+            if (checkpoints != null && hasCaughtUp) {
                 checkpoints.revoked(id);
             }
         });
     }
 
     /**
-     * Renews a lease. If the lease has a checkpoint, the answer waits until the log has removed it. If the lease has expired and its
+     * Renews a lease, once a quorum has confirmed that this member leads. The lease does not expire while the renewal waits.
+     *
+     * <p>If the lease has a checkpoint, the answer waits until its removal is committed. If the lease has expired and its
      * revocation is in progress, the outcome is open: should the revocation be lost, the next leader gives the lease more time.
      *
      * @param answer gets the lease's TTL in seconds, or nothing if the lease does not exist; the server loop calls it
@@ -277,23 +296,21 @@ public final class LeaseKeeper {
      *     removed: ask again. The server loop calls it
      */
     public void renew(long id, Consumer<OptionalLong> answer, Runnable unknown) {
-        whenLeading(ofTerm -> {
-            OptionalLong seconds = clock.renew(id, time.nanos());
-            schedule.restart(id);
-            if (seconds.isEmpty() && clock.remainingNanos(id, time.nanos()).isPresent()) {
+        whenLoaded(() -> {
+            if (renewals == null) {
                 unknown.run();
-            } else if (ofTerm.mayExist(id)) {
-                ofTerm.remove(id, () -> renew(id, answer, unknown), unknown);
-            } else {
-                renewals.add(seconds.isPresent() ? 1 : 0);
-                answer.accept(seconds);
+                return;
             }
-        }, unknown);
+            renewals.begin(new Renewals.Renewal(id, seconds -> {
+                renewalCount.add(seconds.isPresent() ? 1 : 0);
+                answer.accept(seconds);
+            }, unknown));
+        });
     }
 
     /** The number of leases that this member has renewed. */
     public long renewals() {
-        return renewals.sum();
+        return renewalCount.sum();
     }
 
     /** The number of expired leases that this member has revoked. */
@@ -308,24 +325,28 @@ public final class LeaseKeeper {
      * @param notLeading runs instead if this member does not lead, and so cannot know; the server loop calls it
      */
     public void remaining(long id, Consumer<OptionalLong> answer, Runnable notLeading) {
-        whenLeading(ignored -> answer.accept(clock.remainingNanos(id, time.nanos())), notLeading);
+        whenLoaded(() -> {
+            if (hasCaughtUp) {
+                answer.accept(clock.remainingNanos(id, time.nanos()));
+            } else {
+                notLeading.run();
+            }
+        });
     }
 
-    private void whenLeading(Consumer<Checkpoints> task, Runnable notLeading) {
+    /** Runs {@code task} on the loop. A new leader first tries to load the checkpoints. */
+    private void whenLoaded(Runnable task) {
         loop.execute(() -> {
-            LocalMember of = member;
-            if (checkpoints != null) {
-                task.accept(checkpoints);
-            } else if (of == null || !clock.isLeading()) {
-                notLeading.run();
-            } else {
-                long applied = of.status().applied();
-                // This task runs after the queued grants and revocations up to that index.
-                loop.execute(() -> {
-                    maybeLoadCheckpoints(of, applied);
-                    Optional.ofNullable(checkpoints).ifPresentOrElse(task, notLeading);
-                });
+            if (term == null || hasCaughtUp) {
+                task.run();
+                return;
             }
+            long applied = term.member().status().applied();
+            // This task runs after the queued grants and revocations up to that index.
+            loop.execute(() -> {
+                maybeLoadCheckpoints(applied);
+                task.run();
+            });
         });
     }
 }

@@ -60,6 +60,11 @@ final class LeaseCluster {
         }
 
         @Override
+        public void leasePartlyRevoked(long id) {
+            keeper.partlyRevoked(id);
+        }
+
+        @Override
         public void leaseRevoked(long id) {
             keeper.revoked(id);
         }

@@ -47,11 +47,13 @@ public final class LazyMember {
         group.mayApplyLate(LazyMember::changesOnlyKeys);
     }
 
-    /*
-     * Users, alarms and leases decide how a member treats the next write, so they must not lag. Protobuf writes the field with the lowest
+    /**
+     * Whether {@code command} is a put, a deletion or a transaction.
+     *
+     * <p>Users, alarms and leases decide how a member treats the next write, so they must not lag. Protobuf writes the field with the lowest
      * number first, and its tag has one byte.
      */
-    static boolean changesOnlyKeys(Bytes command) {
+    public static boolean changesOnlyKeys(Bytes command) {
         int field = command.isEmpty() ? 0 : WireFormat.getTagFieldNumber(command.at(0) & 0xff);
         return field == InternalRaftRequest.PUT_FIELD_NUMBER
                 || field == InternalRaftRequest.DELETE_RANGE_FIELD_NUMBER

@@ -31,6 +31,15 @@ public final class RevocationAdmission {
 
     private RevocationAdmission() {}
 
+    /** The number of keys of {@code lease}, but at most {@code countMax}. */
+    public static int keyCount(ReadView view, long lease, int countMax) {
+        int count = 0;
+        for (var keys = view.leaseKeysByPage(lease).iterator(); count < countMax && keys.hasNext(); keys.next()) {
+            count++;
+        }
+        return count;
+    }
+
     /**
      * Passes {@code revocation}, or a transaction that must come before it, to {@code admitted}. Calls that or {@code refused}, on this
      * thread or on a reader. Any thread.

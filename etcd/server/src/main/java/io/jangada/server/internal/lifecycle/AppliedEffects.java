@@ -81,6 +81,11 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     }
 
     @Override
+    public void leasePartlyRevoked(long id) {
+        leases.partlyRevoked(id);
+    }
+
+    @Override
     public void leaseRevoked(long id) {
         metrics.leaseRevoked();
         leases.revoked(id);
