@@ -1,21 +1,30 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
+import java.util.ArrayDeque;
 import java.util.OptionalLong;
+import java.util.Queue;
 
 /**
  * The stream on which one client renews its leases. The leader answers each renewal. The stream ends after the last answer. At most
- * {@link #WINDOW} renewals are open at a time. Further ones wait in the client's own buffers, also while the client does not read the
+ * {@link #WINDOW} renewals are in the member at a time. Further ones wait in the client's own buffers, also while the client does not read the
  * answers.
+ *
+ * <p>One renewal of a stream goes to the leader at any load. Each further one at the same time needs memory from the scheduler. So a client
+ * that floods the member puts only its share of renewals before those of others.
  *
  * <p>The server loop owns all state. It alone writes to the client, and only while the stream is open.
  */
@@ -26,10 +35,18 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
      * KiB.
      */
     private static final int READY_BYTES = 1_024;
+    /** About the memory of a renewal on its way to the leader and back. */
+    private static final int RENEWAL_BYTES = 1_024;
 
     private final LocalMember member;
     private final LeaderCalls leader;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
+    private final Ticket ticket = Ticket.current();
+    /** The renewals that have not gone to the leader yet. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>(1);
+    /** One turn for each open renewal but the first. */
+    private final Queue<Turn> turns = new ArrayDeque<>(1);
+    /** The number of renewals that have gone to the leader, and have no answer yet. */
     private int open;
     /** The number of answers for which the client has not yet been allowed to send another renewal. */
     private int renewalsDue;
@@ -51,9 +68,26 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
-        member.loop().execute(() -> open++);
-        leader.ask(new LeaderQuestion.Renew(request.getID()),
-                answer -> renewed(request.getID(), answer));
+        Runnable ask = Context.current().wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
+                answer -> renewed(request.getID(), answer)));
+        member.loop().execute(() -> {
+            waiting.add(ask);
+            askLeader();
+        });
+    }
+
+    private void askLeader() {
+        while (!ended && !waiting.isEmpty()) {
+            if (open > 0) {
+                Turn turn = ticket.maybeTake(Lane.SMALL_RESPONSES, RENEWAL_BYTES);
+                if (turn == null) {
+                    return;
+                }
+                turns.add(turn);
+            }
+            open++;
+            waiting.remove().run();
+        }
     }
 
     @Override
@@ -87,6 +121,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             out.onNext(LeaseKeepAliveResponse.newBuilder()
                     .setHeader(member.header(member.store().revision())).setID(id).setTTL(seconds)
                     .build());
+            if (!turns.isEmpty()) {
+                turns.remove().end();
+            }
+            askLeader();
             renewalsDue++;
             requestMore();
             completeIfDone();

@@ -18,9 +18,8 @@ import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.admission.Revocation;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
@@ -33,12 +32,15 @@ import java.util.random.RandomGenerator;
 /** The Lease service. Only the leader knows the remaining time of leases. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
+    /** About the memory of a response without a list, and of each element of a list. A key also needs its bytes twice. */
+    private static final long ELEMENT_BYTES = 96;
 
     private final LocalMember member;
     private final Quota quota;
     private final RandomGenerator random;
     private final long ttlSecondsMin;
     private final LeaderCalls leader;
+    private final RevocationTurns revocations = new RevocationTurns();
 
     /**
      * Serves {@code member}.
@@ -85,7 +87,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
-        Revocation.begin(member, Caller.current(), request,
+        revocations.revoke(call(out), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
@@ -100,9 +102,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request,
             StreamObserver<LeaseTimeToLiveResponse> out) {
+        LeaseCall<LeaseTimeToLiveResponse> call = call(out);
         leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
             switch (answer) {
-                case LeaderAnswer.Time(OptionalLong nanos) -> answerFromStore(request, nanos, out);
+                case LeaderAnswer.Time(OptionalLong nanos) -> call.answer((view, bytesMax) -> bytes(view, request, bytesMax), view -> timeToLive(view, request, nanos));
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
                 case LeaderAnswer.Changed ignored -> out.onError(EtcdError.TIMEOUT.exception());
                 case LeaderAnswer.Again ignored -> out.onError(EtcdError.TIMEOUT.exception());
@@ -110,48 +113,47 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         });
     }
 
-    /* Reads the keys on this member, after a linearizable read: there may be more keys than a message between members can carry. */
-    private void answerFromStore(LeaseTimeToLiveRequest request, OptionalLong remainingNanos,
-            StreamObserver<LeaseTimeToLiveResponse> out) {
-        read(() -> answer(request, remainingNanos, out), out);
-    }
-
-    /* Runs on a reader thread, not on an event loop: a lease may have very many keys, and the disk may be slow or damaged. */
-    private void read(Runnable read, StreamObserver<?> out) {
-        member.readIndex(() -> KvService.dispatch(member.shortReaders(), read, out),
-                error -> out.onError(error.exception()));
-    }
-
-    private void answer(LeaseTimeToLiveRequest request, OptionalLong remainingNanos,
-            StreamObserver<LeaseTimeToLiveResponse> out) {
-        LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
-                .setID(request.getID()).setTTL(-1);
-        try (ReadView view = member.store().view()) {
-            response.setHeader(member.header(view.revision()));
-            Lease lease = view.lease(request.getID()).orElse(null);
-            if (lease != null && remainingNanos.isPresent()) {
-                response.setTTL(remainingNanos.getAsLong() / NANOS_PER_SECOND)
-                        .setGrantedTTL(lease.ttlSeconds());
-                if (request.getKeys()) {
-                    response.addAllKeys(view.leaseKeys(request.getID()));
-                }
+    private static long bytes(ReadView view, LeaseTimeToLiveRequest request, long bytesMax) {
+        long bytes = ELEMENT_BYTES;
+        if (request.getKeys()) {
+            var keys = view.leaseKeysByPage(request.getID()).iterator();
+            while (bytes <= bytesMax && keys.hasNext()) {
+                bytes += ELEMENT_BYTES + 2L * keys.next().size();
             }
         }
-        out.onNext(response.build());
-        out.onCompleted();
+        return bytes;
+    }
+
+    /* Reads the keys on this member: there may be more of them than a message between members can carry. */
+    private LeaseTimeToLiveResponse timeToLive(ReadView view, LeaseTimeToLiveRequest request,
+            OptionalLong remainingNanos) {
+        LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(member.header(view.revision())).setID(request.getID()).setTTL(-1);
+        Lease lease = view.lease(request.getID()).orElse(null);
+        if (lease != null && remainingNanos.isPresent()) {
+            response.setTTL(remainingNanos.getAsLong() / NANOS_PER_SECOND)
+                    .setGrantedTTL(lease.ttlSeconds());
+            if (request.getKeys()) {
+                response.addAllKeys(view.leaseKeysByPage(request.getID()));
+            }
+        }
+        return response.build();
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
-        read(() -> {
-            LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
-            try (ReadView view = member.store().view()) {
-                response.setHeader(member.header(view.revision()));
-                view.leases().forEach(lease -> response
-                        .addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-            }
-            out.onNext(response.build());
-            out.onCompleted();
-        }, out);
+        call(out).answer((view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
+                this::leases);
+    }
+
+    private LeaseLeasesResponse leases(ReadView view) {
+        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder()
+                .setHeader(member.header(view.revision()));
+        view.leases().forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+        return response.build();
+    }
+
+    private <T> LeaseCall<T> call(StreamObserver<T> out) {
+        return new LeaseCall<>(member, Ticket.current(), out);
     }
 }
