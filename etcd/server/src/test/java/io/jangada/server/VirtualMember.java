@@ -26,6 +26,7 @@ public final class VirtualMember {
 
     private final VirtualEventLoops loops = new VirtualEventLoops();
     private final EventLoop loop = loop("server");
+    private final ApplyPause applyPause = new ApplyPause(loops);
     private final long quotaBytes;
 
     /** A member with the default quota. */
@@ -47,6 +48,11 @@ public final class VirtualMember {
     /** All event loops of the member, with their clock. */
     public VirtualEventLoops loops() {
         return loops;
+    }
+
+    /** Pauses the apply loops. */
+    public ApplyPause applyPause() {
+        return applyPause;
     }
 
     /** The event loop of the services. */
@@ -71,7 +77,7 @@ public final class VirtualMember {
             StateMachine<ApplyResult> machine) throws Exception {
         RaftHost host = RaftHost.builder(1, id, Path.of("/member")).disk(new MemoryDisk())
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
-                .network(hub.join(id, loop("wires"))).loops(loops)
+                .network(hub.join(id, loop("wires"))).loops(applyPause)
                 .random(new SplittableRandom(id)).open();
         return new LocalMember(
                 ServerConfig.builder("m", Path.of("/unused")).quotaBackendBytes(quotaBytes).build(),

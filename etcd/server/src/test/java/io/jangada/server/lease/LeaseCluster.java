@@ -9,6 +9,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.RoleName;
+import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.server.VirtualMember;
@@ -17,6 +18,11 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.StoredStandby;
+import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.leader.LeaderAnswer;
+import io.jangada.server.leader.LeaderCalls;
+import io.jangada.server.leader.LeaderDesk;
+import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +51,10 @@ final class LeaseCluster {
         @Override
         public void roleChanged(RoleName role, long term) {
             keeper.leadershipChanged();
+        }
+
+        LeaderDesk desk() {
+            return new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
         }
     }
 
@@ -77,7 +87,7 @@ final class LeaseCluster {
             LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), virtual.loops().clock(),
                     Duration.ofSeconds(id == 1 ? INTERVAL_SECONDS : 0));
             Seat seat = new Seat(virtual.startOn(hub, id, IDS, store,
-                    new Applier(store, List.of(), new Effects(keeper, store))), keeper);
+                    new Applier(store, List.of(AppliedLog.member(1)), new Effects(keeper, store))), keeper);
             seat.member.node().addObserver(seat);
             keeper.start(seat.member);
             seats.add(seat);
@@ -130,6 +140,38 @@ final class LeaseCluster {
         leader.keeper.renew(lease, ttl -> answer.complete(ttl.orElse(0)),
                 () -> answer.complete(AGAIN));
         return answer;
+    }
+
+    /** Renews as a client of the member {@code id} does: with retries. The result is {@link #AGAIN} if they all fail. */
+    CompletableFuture<Long> renewAt(int id, long lease) {
+        CompletableFuture<Long> ttl = new CompletableFuture<>();
+        new LeaderCalls(member(id), seats.get(id - 1).desk(), (peer, question, patience) -> {
+            CompletableFuture<AskResult> reply = new CompletableFuture<>();
+            seats.get(IDS.indexOf(peer)).desk().answer(id, question, bytes -> reply.complete(new AskResult.Answered(bytes)));
+            return reply;
+        }).ask(new LeaderQuestion.Renew(lease), answer -> ttl.complete(
+                answer instanceof LeaderAnswer.Time time ? time.amount().orElse(0) : AGAIN));
+        return ttl;
+    }
+
+    LocalMember member(int id) {
+        return seats.get(id - 1).member;
+    }
+
+    /** Stops all apply loops, and commits {@code request} through the member {@code id}. */
+    void commitUnapplied(int id, InternalRaftRequest.Builder request) {
+        virtual.applyPause().begin();
+        long index = lastIndex() + 1;
+        var ignored = member(id).node().propose(AppliedLog.bytes(request));
+        until(() -> leader.member.status().commit() >= index);
+    }
+
+    void applyAgain() {
+        virtual.applyPause().end();
+    }
+
+    void heal() {
+        hub.heal();
     }
 
     long remainingSeconds(long lease) {
