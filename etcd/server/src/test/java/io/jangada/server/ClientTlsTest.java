@@ -24,6 +24,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.PeerTrust;
 import io.jangada.network.tls.TestAuthority;
 import io.jangada.network.tls.TlsOptions;
+import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -43,6 +44,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -126,6 +128,27 @@ class ClientTlsTest {
                     .hasMessageContaining("etcdserver: permission denied");
             assertThatThrownBy(() -> other.put("a/k")).hasMessageContaining("etcdserver:");
             assertThat(root.put("b")).isPositive();
+        }
+    }
+
+    @Test
+    void eachCertificateHasARateOfItsOwnWithoutAuthentication() throws Exception {
+        try (EtcdServer server = EtcdServer.start(OneMember.config(folder.resolve("data"))
+                .listenClientUrls("https://127.0.0.1:0")
+                .limits(new ClientLimits(100, 100, 1 << 20, Duration.ZERO, 0, 1, Map.of()))
+                .tls(new TlsConfig(new TlsSide.Files(files), new TlsSide.Plain(),
+                        CertificateUse.USER))
+                .build());
+                Client flood = new Client(server, authority.mutual("flood"));
+                Client quiet = new Client(server, authority.mutual("quiet"))) {
+            server.ready().get();
+            assertThatThrownBy(() -> {
+                for (int i = 0; i < 100; i++) {
+                    assertThat(flood.put("k")).isPositive();
+                }
+            }).hasMessageContaining("too many requests");
+
+            assertThat(quiet.put("k")).isPositive();
         }
     }
 

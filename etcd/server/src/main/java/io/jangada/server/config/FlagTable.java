@@ -141,10 +141,10 @@ public final class FlagTable {
             client-cert-allowed-cn | string | | used | Common names, separated by commas; a client's certificate must have one of them. In etcd's file: allowed-cn of client-transport-security.
             max-client-connections | number | 32768 | used | Open connections of clients, if the process may open enough files; the next one is closed at once.
             max-waiting-ranges | number | 10000 | used | Ranges and hashes that may wait for a thread.
-            max-pending-response-bytes | number | 0 | used | Bytes of answers that clients have not taken; above it, reads are refused. 0 for a quarter of the heap.
+            max-pending-response-bytes | number | 0 | used | Bytes of large responses and events that clients have not taken; from half of it on, further ones wait. 0 for a quarter of the heap.
             client-stall-timeout | duration | 1m | used | Time after which an answer ends if the client takes nothing of it; 0 for never.
             max-stream-resets | number | 0 | used | Calls that a client may cancel in 30 s before its connection is closed; 0 for no limit, as in etcd.
-            rate-limit-per-user | number | 0 | used | Requests a second of each user; 0 for no limit.
+            rate-limit-per-user | number | 0 | used | Requests a second of each client: a user, else a certificate's name, else an address; 0 for no limit.
             rate-limit-methods | string | | used | Requests a second for each method, as Range=1000,Put=500.
             max-wal-bytes | number | 1073741824 | used | Size up to which the write-ahead log keeps entries for members that lag; beyond it, they get a snapshot. Further files come on top, also with 0: see docs/reference/limits.md#the-log-on-the-disk.
             corrupt-member-rebuild | bool | false | used | A member whose data differs from a majority's replaces its data by theirs, and keeps its own aside.

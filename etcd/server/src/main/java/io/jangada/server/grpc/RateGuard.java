@@ -48,7 +48,8 @@ public final class RateGuard implements ServerInterceptor {
             public void onMessage(A message) {
                 if (!begun) {
                     begun = true;
-                    refused = !rates.passes(new ClientName(ClientName.Kind.USER, Caller.current().user()), method);
+                    refused = !rates.passes(
+                            new ClientName(ClientName.Kind.USER, Caller.current().user()), method);
                     if (refused) {
                         call.close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
                     }

@@ -81,7 +81,8 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         return new Http2ConnectionHandlerBuilder().connection(connection)
                 .frameListener(new Http2FrameAdapter())
                 .initialSettings(new Http2Settings().maxConcurrentStreams(streamsMax)
-                        .maxHeaderListSize(headerBytesMax).initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES))
+                        .maxHeaderListSize(headerBytesMax)
+                        .initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES))
                 .decoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
                 .encoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
                 .flushPreface(false).gracefulShutdownTimeoutMillis(0).build();

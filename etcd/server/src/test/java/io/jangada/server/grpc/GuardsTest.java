@@ -108,6 +108,7 @@ class GuardsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // The released guard keeps working.
     void probesAreNotRateLimited() {
         RateGuard rates = new RateGuard(new ClientLimits(1, 1, 1, Duration.ZERO, 0, 1, Map.of()),
                 () -> 0);

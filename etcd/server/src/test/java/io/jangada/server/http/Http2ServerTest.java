@@ -16,6 +16,13 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.config.ClientLimits;
+import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.scheduler.Capacities;
+import io.jangada.server.internal.scheduler.Scheduler;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.internal.transport.Http2Calls;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
@@ -64,6 +71,9 @@ class Http2ServerTest {
     private final EmbeddedChannel client = new EmbeddedChannel(codec);
     private final ChannelHandlerContext context = client.pipeline().context(codec);
     private final List<Served> calls = new ArrayList<>();
+    /** A connection may have one large request at a time, and all calls 1 MiB. */
+    private final Scheduler scheduler = new Scheduler(
+            new Capacities(new Sizes(0, 4 << 20, 2), ClientLimits.DEFAULT), () -> 0);
     private int wanted = Integer.MAX_VALUE;
     private boolean reads = true;
     private boolean fails;
@@ -87,6 +97,7 @@ class Http2ServerTest {
         }, Services.UNTRACED);
         server.freezeTime();
         server.config().setAllocator(memory);
+        new ClientChannels(scheduler, new AuthStore(), false).add(server);
         new Http2Server(10, 8 << 10, 0, MINUTE,
                 new Http2Server.Calls(services, MESSAGE_BYTES_MAX, new HeaderMemory(),
                         new Pings.Times(Duration.ofHours(1), Duration.ofHours(2), MINUTE)),
@@ -101,6 +112,8 @@ class Http2ServerTest {
         client.releaseOutbound();
         assertThat(events).filteredOn(event -> event.equals("cancel") || event.equals("complete"))
                 .hasSameSizeAs(calls);
+        assertThat(scheduler.load().lanes())
+                .allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
         assertThat(calls).allMatch(served -> served.context.isCancelled());
         assertThat(memory.metric().usedDirectMemory()).isZero();
     }
@@ -172,6 +185,77 @@ class Http2ServerTest {
         calls.getFirst().call.request(99);
         exchange();
         assertThat(events).filteredOn("request 50000"::equals).hasSize(99);
+    }
+
+    @Test
+    void largeRequestWaitsAtTheClientForItsTurnAndASmallOnePassesIt() {
+        for (int stream : List.of(1, 3, 5)) {
+            begin(stream, headers(RANGE));
+            send(stream, message(stream == 5 ? 7 : 99_000 + stream), true);
+        }
+        assertThat(events).contains("request 99001", "request 7").doesNotContain("request 99003");
+        assertThat(memory.metric().usedDirectMemory())
+                .isLessThanOrEqualTo(Http2Calls.STREAM_WINDOW_BYTES);
+
+        calls.getFirst().call.close(Status.OK, new Metadata());
+        exchange();
+
+        assertThat(events).contains("request 99003");
+    }
+
+    @Test
+    void callThatMayLastForEverGivesItsTurnBack() {
+        for (int stream : List.of(1, 3)) {
+            begin(stream, headers("/v3electionpb.Election/Campaign"));
+            send(stream, message(99_000), true);
+        }
+
+        assertThat(events).filteredOn("request 99000"::equals).hasSize(2);
+        assertThat(scheduler.clients().getFirst().heldBytes()).isGreaterThan(2 * 99_000);
+    }
+
+    @Test
+    void compressedRequestTakesATurnByItsPlainSize() throws IOException {
+        for (int stream : List.of(1, 3)) {
+            ByteBuf zipped = Unpooled.buffer().writeByte(1).writeInt(0);
+            try (var out = new GZIPOutputStream(new ByteBufOutputStream(zipped))) {
+                value(99_000).writeTo(out);
+            }
+            begin(stream, headers(RANGE).set("grpc-encoding", "gzip"));
+            send(stream, zipped.setInt(1, zipped.readableBytes() - 5), true);
+        }
+
+        assertThat(events).containsOnlyOnce("request 99000");
+    }
+
+    @Test
+    void responseCountsUntilTheSocketHasTakenIt() {
+        reads = false;
+        answering(WATCH).call.sendMessage(value(200_000));
+        exchange();
+
+        assertThat(scheduler.clients()).singleElement().satisfies(one -> {
+            assertThat(one.heldBytes()).isBetween(200_000L, 250_000L);
+            assertThat(one.sentBytes()).isBetween(1L, 65_535L);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KV/Range, true, end 2 etcdserver: too many requests",
+        "KV/Txn, false, end 2 etcdserver: too many requests",
+        "KV/Txn, true, end 14 etcdserver: request timed out", "Watch/Watch, false, reset 2"})
+    void callLooksRefusedOnlyIfItHasCertainlyChangedNothing(String method, boolean hasArrived,
+            String end) {
+        Served served = answering("/etcdserverpb." + method);
+        send(1, message(1), hasArrived);
+
+        Ticket.KEY.get(served.context).hold(2 << 20);
+        served.call.sendMessage(value(1));
+        served.call.close(Status.OK, new Metadata());
+        exchange();
+
+        assertThat(frames).containsExactly(end);
+        assertThat(server.isOpen()).isTrue();
     }
 
     @Test

@@ -82,7 +82,7 @@ final class ClientServices implements AutoCloseable {
      * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
-            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers, 
+            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
@@ -124,7 +124,7 @@ final class ClientServices implements AutoCloseable {
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
         guards = List.of(
                 access, new ReaderGuard(parts.lazy()::read, () -> auth.state().enabled()),
-                 parts.corrupt(), parts.standby(),
+                parts.corrupt(), parts.standby(),
                 new LearnerGuard(member::isLearner),
                 new ApiVersionGuard(),
                 new LeaderGuard(threads.requestLoop(), () -> member.status().leader() != 0,

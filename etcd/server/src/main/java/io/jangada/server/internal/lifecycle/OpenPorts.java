@@ -43,9 +43,11 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         HttpSite site = new HttpSite(config, shared.options(), shared.member(), metrics,
                 new LocalChannel(registry, metrics, budget),
                 Optional.of(console).filter(Console::isOn));
-        ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(), config.tls().users() == TlsConfig.CertificateUse.USER);
+        ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(),
+                config.tls().users() == TlsConfig.CertificateUse.USER);
         ClientPorts clients = shared.teardown().own(new ClientPorts(config,
-                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls, channels));
+                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls,
+                channels));
         clients.open();
         shared.teardown().beginWith(clients::leave);
         return new OpenPorts(clients, registry, site, console, answers, channels);

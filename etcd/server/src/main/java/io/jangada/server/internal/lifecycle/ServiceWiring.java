@@ -46,7 +46,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         return new ClientServices.Parts(member, shared.auth(), tokens,
                 new LeaderCalls(member, desk, host::ask), shared.corruptGuard(),
                 shared.standbyGuard(), ports.answers(),
-                 group.corruption(), host::ask, traces, timelines, sampler, reports,
+                group.corruption(), host::ask, traces, timelines, sampler, reports,
                 lazy);
     }
 

@@ -16,12 +16,14 @@ import io.jangada.server.metrics.ServerMetrics;
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
 record SharedParts(ServerConfig config, ServerOptions options, ServerThreads threads,
         Teardown teardown, Ending ending, ServerMetrics metrics, MemberTls tls, AuthStore auth,
-        CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member, Scheduler scheduler) {
+        CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member,
+        Scheduler scheduler) {
 
     static SharedParts of(ServerConfig config, ServerOptions options, Ending ending) {
         ServerMetrics metrics = new ServerMetrics(config.http().extensiveMetrics());
         ServerThreads threads = new ServerThreads(config, ending::failed);
-        Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(), config.limits()), threads.clock()::nanos);
+        Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(), config.limits()),
+                threads.clock()::nanos);
         tickLater(scheduler, threads.serverLoop());
         return new SharedParts(config, options, threads, new Teardown(threads), ending, metrics,
                 new MemberTls(config, threads.background()), new AuthStore(), new CorruptGuard(),

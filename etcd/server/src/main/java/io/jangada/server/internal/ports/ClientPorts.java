@@ -66,7 +66,8 @@ public final class ClientPorts implements AutoCloseable {
         this.tls = tls;
         this.descriptors = Descriptors.ofProcess();
         this.connections = new ConnectionLimit(
-                Math.min(descriptors.forClients(), config.limits().connectionsMax()), channels::add);
+                Math.min(descriptors.forClients(), config.limits().connectionsMax()),
+                channels::add);
     }
 
     /**

@@ -28,7 +28,8 @@ public record Capacities(Sizes sizes, ClientLimits limits) {
             case OPEN_CALLS -> of(lane);
             case SMALL_RESPONSES -> 4 * of(lane);
             case LARGE_RESPONSES -> responseBytes();
-            case LARGE_REQUESTS, SHORT_READS, LONG_READS, SMALL_WRITES, LARGE_WRITES -> Long.MAX_VALUE;
+            case LARGE_REQUESTS, SHORT_READS, LONG_READS, SMALL_WRITES, LARGE_WRITES ->
+                Long.MAX_VALUE;
         };
     }
 

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,7 @@ final class LaneQueue {
     final long capacity;
     final long limit;
     /** The next client comes first, and so does its next connection. */
-    private final LinkedHashMap<Client, LinkedHashMap<Client.Connection, LinkedHashSet<Claim>>> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Client, SequencedMap<Client.Connection, SequencedSet<Claim>>> waiting = new LinkedHashMap<>();
     private int waitingCount;
     private long used;
     private long waitedNanos;
@@ -54,7 +56,8 @@ final class LaneQueue {
 
     /* Frozen connections may have used up the share of their client, whose other connections must still get small responses. */
     private boolean mayUseReserve(Client.Connection connection) {
-        return lane == Lane.SMALL_RESPONSES && connection.used[lane.index()] <= Lane.SMALL_BYTES_MAX / 8
+        return lane == Lane.SMALL_RESPONSES
+                && connection.used[lane.index()] <= Lane.SMALL_BYTES_MAX / 8
                 && used < limit - capacity;
     }
 
@@ -94,7 +97,7 @@ final class LaneQueue {
             return null;
         }
         var connections = connectionsOf(connection.client);
-        LinkedHashSet<Claim> claims = Objects.requireNonNull(connections.get(connection));
+        SequencedSet<Claim> claims = Objects.requireNonNull(connections.get(connection));
         waiting.putLast(connection.client, connections);
         connections.putLast(connection, claims);
         return claims.getFirst();
@@ -136,10 +139,12 @@ final class LaneQueue {
     Claim lastOfLongestLine() {
         var connections = Collections.max(waiting.values(), Comparator
                 .comparingInt(client -> client.values().stream().mapToInt(Set::size).sum()));
-        return Collections.max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size)).getLast();
+        return Collections
+                .max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
+                .getLast();
     }
 
-    private LinkedHashMap<Client.Connection, LinkedHashSet<Claim>> connectionsOf(Client client) {
+    private SequencedMap<Client.Connection, SequencedSet<Claim>> connectionsOf(Client client) {
         return Objects.requireNonNull(waiting.get(client));
     }
 
@@ -147,13 +152,14 @@ final class LaneQueue {
         return nowNanos - Objects.requireNonNull(claim.wait).sinceNanos();
     }
 
-    boolean waits(Client client) {
+    private boolean waits(Client client) {
         return waiting.containsKey(client);
     }
 
     /** Whether another client than {@code holder} waits only because the lane is full. */
     boolean blocksOthers(Client holder) {
-        return isFull() && waiting.keySet().stream().anyMatch(client -> !client.equals(holder) && isBelowShare(client));
+        return isFull() && waiting.keySet().stream()
+                .anyMatch(client -> !client.equals(holder) && isBelowShare(client));
     }
 
     private boolean isFull() {

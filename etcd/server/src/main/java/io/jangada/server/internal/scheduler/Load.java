@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param rateRefusals the requests that a rate limit has refused
  */
 public record Load(List<OfLane> lanes, long rateRefusals) {
+
     /** Copies the list. */
     public Load {
         lanes = List.copyOf(lanes);

@@ -67,7 +67,8 @@ public final class Scheduler {
     }
 
     /** Opens a ticket for the memory of the connection itself. It does not count as a request. */
-    public synchronized Ticket openConnection(ClientName client, Object connection, Runnable onRefusal) {
+    public synchronized Ticket openConnection(ClientName client, Object connection,
+            Runnable onRefusal) {
         return open(client, connection, onRefusal);
     }
 
@@ -103,7 +104,8 @@ public final class Scheduler {
     /** The counts of the lanes. */
     public synchronized Load load() {
         long now = nanos.getAsLong();
-        return new Load(Arrays.stream(queues).map(queue -> queue.load(clients, now)).toList(), rateRefusals);
+        return new Load(Arrays.stream(queues).map(queue -> queue.load(clients, now)).toList(),
+                rateRefusals);
     }
 
     /** The counts of all connected clients, and of the last ones that have left. */
@@ -293,7 +295,8 @@ public final class Scheduler {
     }
 
     boolean isWithinRate(Client client, MethodDescriptor<?, ?> method) {
-        if (!rates.limits(method) || rates.passes(client.name, String.valueOf(method.getBareMethodName()))) {
+        if (!rates.limits(method)
+                || rates.passes(client.name, String.valueOf(method.getBareMethodName()))) {
             return true;
         }
         synchronized (this) {

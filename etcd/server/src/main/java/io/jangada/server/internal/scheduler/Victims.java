@@ -18,7 +18,8 @@ final class Victims {
     static List<Call> heaviest(Clients clients, Lane lane) {
         int index = lane.index();
         Client client = heaviest(clients.all(), one -> one.used[index]);
-        Client.Connection connection = heaviest(client.connections.values(), one -> one.used[index]);
+        Client.Connection connection = heaviest(client.connections.values(),
+                one -> one.used[index]);
         return connection.calls.stream().filter(call -> call.used[index] > 0)
                 .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList()
                 .reversed();

@@ -38,7 +38,8 @@ final class AnswerParts {
     }
 
     private void write(ByteBuf data) {
-        ChannelFuture written = frames.data(stream, data, ticket, ticket.sending(data.readableBytes()));
+        ChannelFuture written = frames.data(stream, data, ticket,
+                ticket.sending(data.readableBytes()));
         if (leftBytes == 0) {
             end.run();
         } else {

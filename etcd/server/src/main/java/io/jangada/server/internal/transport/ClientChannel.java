@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the tickets for the calls of one connection, and counts the connection's own memory. Belongs to the connection's loop. */
 public final class ClientChannel {
-    private static final AttributeKey<ClientChannel> KEY = AttributeKey.valueOf(ClientChannel.class, "own");
+    private static final AttributeKey<ClientChannel> KEY = AttributeKey.valueOf(ClientChannel.class,
+            "own");
     /** Estimates of the objects that make up a connection and a call. */
     private static final int CONNECTION_BYTES = 8 << 10;
     private static final int TLS_BYTES = 8 << 10;
@@ -45,7 +46,9 @@ public final class ClientChannel {
         this.scheduler = scheduler;
         this.users = users;
         this.name = new ClientName(ClientName.Kind.ADDRESS,
-                channel.remoteAddress() instanceof InetSocketAddress remote ? NetUtil.toAddressString(remote.getAddress()) : "local");
+                channel.remoteAddress() instanceof InetSocketAddress remote
+                        ? NetUtil.toAddressString(remote.getAddress())
+                        : "local");
     }
 
     static void attach(Channel channel, Scheduler scheduler, ClientChannels users) {
@@ -66,7 +69,8 @@ public final class ClientChannel {
         if (client == null) {
             return Ticket.UNSCHEDULED;
         }
-        Ticket ticket = client.scheduler.openCall(client.nameFor(headers), channel, () -> client.later(onRefusal));
+        Ticket ticket = client.scheduler.openCall(client.nameFor(headers), channel,
+                () -> client.later(onRefusal));
         ticket.hold(CALL_BYTES);
         return ticket;
     }
@@ -82,7 +86,8 @@ public final class ClientChannel {
         Credential credential = Credential.of(headers, Optional.ofNullable(commonName));
         if (lastUser == null || !lastUser.credential.equals(credential)) {
             lastUser = users.user(credential)
-                    .map(user -> new Proven(credential, new ClientName(ClientName.Kind.USER, user))).orElse(null);
+                    .map(user -> new Proven(credential, new ClientName(ClientName.Kind.USER, user)))
+                    .orElse(null);
         }
         return lastUser == null ? name : lastUser.user;
     }

@@ -44,10 +44,13 @@ public final class ClientChannels {
         Tokens known = tokens;
         return switch (credential) {
             case Credential.None ignored -> Optional.empty();
-            case Credential.CommonName(String name) -> certificatesAreUsers && !name.isEmpty() ? Optional.of(name) : Optional.empty();
+            case Credential.CommonName(String name) ->
+                certificatesAreUsers && !name.isEmpty() ? Optional.of(name) : Optional.empty();
             case Credential.Token(String text) -> known != null
-                    && known.resolve(text, auth.state().revision()) instanceof Tokens.Known(Caller caller)
-                    ? Optional.of(caller.user()) : Optional.empty();
+                    && known.resolve(text,
+                            auth.state().revision()) instanceof Tokens.Known(Caller caller)
+                                    ? Optional.of(caller.user())
+                                    : Optional.empty();
         };
     }
 }

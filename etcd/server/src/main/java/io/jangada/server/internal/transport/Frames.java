@@ -67,7 +67,8 @@ final class Frames {
         return piece(stream, data, ticket, sending);
     }
 
-    private ChannelFuture piece(Http2Stream stream, ByteBuf data, Ticket ticket, @Nullable Turn ending) {
+    private ChannelFuture piece(Http2Stream stream, ByteBuf data, Ticket ticket,
+            @Nullable Turn ending) {
         int bytes = data.readableBytes();
         return codec.encoder().writeData(context, stream.id(), data, 0, false,
                 context.newPromise().addListener(done -> {

@@ -59,7 +59,8 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         this.connection = connection;
         this.frames = connection.frames();
         this.stream = stream;
-        this.requests = new RequestFlow<>(this, frames, stream, new RequestBytes(connection.messageBytesMax(), request.isGzip()));
+        this.requests = new RequestFlow<>(this, frames, stream,
+                new RequestBytes(connection.messageBytesMax(), request.isGzip()));
         this.acceptsGzip = request.acceptsGzip();
     }
 
@@ -114,7 +115,8 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
 
     /** Null if there is no memory for the message. The call then fails, and sends no later message. */
     private @Nullable Encoded encode(B message) {
-        Turn turn = ticket().sending(message instanceof MessageLite sized ? sized.getSerializedSize() : 0);
+        Turn turn = ticket()
+                .sending(message instanceof MessageLite sized ? sized.getSerializedSize() : 0);
         if (ticket().isClosed()) {
             return null;
         }
@@ -215,7 +217,8 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
 
     /** Ends the call, whose ticket the scheduler has closed. etcd's clients resume a watch after a reset, but not after a refusal. */
     void refused() {
-        if (isEnding || frames.isWaiting(stream) || !getMethodDescriptor().getType().clientSendsOneMessage()) {
+        if (isEnding || frames.isWaiting(stream)
+                || !getMethodDescriptor().getType().clientSendsOneMessage()) {
             reset();
         } else {
             fail(refusal());

@@ -104,7 +104,8 @@ public final class Http2Calls extends Http2FrameAdapter {
                 Http2Call<?, ?> call = new Http2Call<>(this, stream,
                         services.method(request.method()), request);
                 stream.setProperty(callKey, call);
-                call.start(request.metadata(), ClientChannel.openCall(frames.channel(), request.metadata(), call::refused),
+                call.start(request.metadata(),
+                        ClientChannel.openCall(frames.channel(), request.metadata(), call::refused),
                         context -> context.withValue(AnswerStream.TRANSPORT, call));
             } catch (StatusException malformed) {
                 refuse(stream, HttpResponseStatus.OK, malformed.getStatus());

@@ -68,7 +68,8 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
             ClientCall.Listener<Message> caller) {
         LocalCall<?, ?> call = new LocalCall<>(services,
                 withoutPort(services.method(method.getFullMethodName())), method, origin, caller);
-        call.start(origin.metadata, Ticket.UNSCHEDULED, context -> ConsoleCertificate.told(context, origin.metadata));
+        call.start(origin.metadata, Ticket.UNSCHEDULED,
+                context -> ConsoleCertificate.told(context, origin.metadata));
         return call;
     }
 

@@ -37,7 +37,8 @@ final class RequestBytes {
         if (bytes.discardSomeReadBytes().writableBytes() < data.readableBytes()) {
             // The buffer doubles up to the window, and then grows to the end of its message, which has its turn by then.
             long needed = (long) bytes.writerIndex() + data.readableBytes();
-            long end = bytes.readerIndex() + Messages.PREFIX_BYTES + Math.min(messageBytesMax, nextLength());
+            long end = bytes.readerIndex() + Messages.PREFIX_BYTES
+                    + Math.min(messageBytesMax, nextLength());
             bytes.capacity((int) (needed > Http2Calls.STREAM_WINDOW_BYTES
                     ? Math.max(needed, end)
                     : Math.min(2 * needed, Http2Calls.STREAM_WINDOW_BYTES)));
@@ -69,7 +70,10 @@ final class RequestBytes {
             return length > Lane.SMALL_BYTES_MAX ? messageBytesMax : length;
         }
         // The last four bytes have the size (RFC 1952, 2.3.1: ISIZE).
-        return Math.clamp(bytes.getUnsignedIntLE(bytes.readerIndex() + Messages.PREFIX_BYTES + length - Integer.BYTES), length, messageBytesMax);
+        return Math.clamp(
+                bytes.getUnsignedIntLE(
+                        bytes.readerIndex() + Messages.PREFIX_BYTES + length - Integer.BYTES),
+                length, messageBytesMax);
     }
 
     /** The size of the message that was taken last, without compression. */

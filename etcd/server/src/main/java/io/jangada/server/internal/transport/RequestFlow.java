@@ -63,11 +63,13 @@ final class RequestFlow<A> {
 
     private boolean hasTurn(int neededBytes) throws StatusException {
         if (hasOnlyRequest) { // The call might wait for its own turn.
-            throw Status.INTERNAL.withDescription("the method takes only one request").asException();
+            throw Status.INTERNAL.withDescription("the method takes only one request")
+                    .asException();
         }
         if (turn == null && !waitsForTurn) {
             waitsForTurn = true;
-            call.ticket().ask(Lane.LARGE_REQUESTS, neededBytes, frames.loop(), given -> call.later(() -> letIn(given)));
+            call.ticket().ask(Lane.LARGE_REQUESTS, neededBytes, frames.loop(),
+                    given -> call.later(() -> letIn(given)));
         }
         return turn != null;
     }

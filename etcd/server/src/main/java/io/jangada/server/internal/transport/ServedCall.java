@@ -32,7 +32,8 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
-    private static final Set<String> READS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/RangeStream",
+    private static final Set<String> READS = Set.of("etcdserverpb.KV/Range",
+            "etcdserverpb.KV/RangeStream",
             "etcdserverpb.Maintenance/Hash", "etcdserverpb.Maintenance/HashKV");
 
     private final ServerMethodDefinition<A, B> method;
@@ -165,7 +166,8 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
     final Status refusal() {
         MethodDescriptor<A, B> called = getMethodDescriptor();
         boolean hasBegun = called.getType().clientSendsOneMessage() ? isHalfClosed : received > 0;
-        boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite() && !READS.contains(called.getFullMethodName());
+        boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite()
+                && !READS.contains(called.getFullMethodName());
         return (mayHaveWritten ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).status();
     }
 

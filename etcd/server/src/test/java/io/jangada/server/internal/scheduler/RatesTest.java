@@ -42,7 +42,8 @@ class RatesTest {
     void numberOfUsersWithASeparateRateIsLimited() {
         assertThat(passing("first", "Put", 5)).isEqualTo(4);
         for (int i = 0; i <= Rates.CLIENTS_MAX; i++) {
-            assertThat(rates.passes(new ClientName(ClientName.Kind.USER, "user " + i), "Put")).isTrue();
+            assertThat(rates.passes(new ClientName(ClientName.Kind.USER, "user " + i), "Put"))
+                    .isTrue();
         }
         assertThat(rates.passes(new ClientName(ClientName.Kind.USER, "first"), "Put")).isTrue();
     }
