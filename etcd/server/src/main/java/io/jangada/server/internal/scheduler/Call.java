@@ -23,6 +23,7 @@ final class Call implements Ticket {
     @Nullable
     Claim response;
     boolean hasDroppedWrite;
+    boolean hasHadWriteTurn;
     /** Written with the lock; read by any thread. */
     volatile boolean isClosed;
     private int turnsNeedingClient;
@@ -112,7 +113,7 @@ final class Call implements Ticket {
 
     @Override
     public boolean hasDroppedWrite() {
-        return isClosed && hasDroppedWrite;
+        return isClosed && hasDroppedWrite && !hasHadWriteTurn;
     }
 
     @Override

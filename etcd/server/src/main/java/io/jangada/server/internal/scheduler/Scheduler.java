@@ -146,6 +146,7 @@ public final class Scheduler {
     }
 
     private void grant(Claim claim) {
+        claim.call.hasHadWriteTurn |= claim.lane.isWrites();
         begin(claim, claim.lane == Lane.LARGE_REQUESTS);
         if (claim.lane.isResponses()) {
             claim.call.response = claim;

@@ -59,7 +59,7 @@ public interface Ticket {
     /** Counts a refusal for load that the scheduler has not decided itself. */
     void countRefusal(Lane lane);
 
-    /** Whether the ticket closed while the call waited for a turn to write. That write is certainly not proposed. */
+    /** Whether the ticket closed while the call waited for its first turn to write. The call has then proposed nothing. */
     boolean hasDroppedWrite();
 
     /** Whether the call is over or refused. */
