@@ -262,18 +262,8 @@ class ScaleIT {
                         }
                         return ended;
                     });
-            int served = 0;
-            for (RangeCounter.Counted answer : answers) {
-                if (answer.status().equals("8")) {
-                    assertThat(answer.message()).isEqualTo("etcdserver: too many requests");
-                    continue;
-                }
-                served++;
-                assertThat(answer).isEqualTo(new RangeCounter.Counted("0", "", true, count, count,
-                        contents.sum()));
-            }
-            System.out.println("scale: served " + served + ", refused " + (clientCount - served));
-            assertThat(served).isPositive();
+            assertThat(answers).containsOnly(new RangeCounter.Counted("0", "", true, count, count,
+                    contents.sum()));
 
             CRC32C streamed = new CRC32C();
             scaled.underLoad("the same streamed", () -> {

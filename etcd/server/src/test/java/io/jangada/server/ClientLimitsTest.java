@@ -250,28 +250,23 @@ class ClientLimitsTest {
     }
 
     @Test
-    void tooManyUnreadAnswersStopReadsButNotWrites() throws Exception {
-        ClientLimits limits = new ClientLimits(100, 10_000, 3 * VALUE_BYTES, NEVER, 100, 0,
+    void unreadAnswersStopNeitherReadsNorWritesOfOthers() throws Exception {
+        ClientLimits limits = new ClientLimits(100, 10_000, 30 * VALUE_BYTES, NEVER, 100, 0,
                 Map.of());
-        try (OneMember member = start(limits)) {
-            try (RawHttp2 client = new RawHttp2(port(member), 0)) {
-                for (int stream = 1; stream < 20; stream += 2) {
-                    client.call(stream, RANGE, GET);
-                }
-                StatusRuntimeException refused = untilRefused(member);
-                assertThat(refused).hasMessageContaining("etcdserver: too many requests");
-                var ignored = KVGrpc.newBlockingStub(member.channel())
-                        .put(PutRequest.newBuilder().setKey(KEY).build());
+        try (OneMember member = start(limits);
+                RawHttp2 client = new RawHttp2(port(member), 0)) {
+            for (int stream = 1; stream < 98; stream += 2) {
+                client.call(stream, RANGE, GET);
             }
-            boolean isServed = false;
-            // JUnit's time limit interrupts this.
-            while (!isServed && !Thread.currentThread().isInterrupted()) {
-                try {
-                    isServed = get(member).getKvsCount() == 1;
-                } catch (StatusRuntimeException notYet) {
-                    LockSupport.parkNanos(10_000_000);
-                }
-            }
+            client.call(99, RANGE, GET.toBuilder().setKeysOnly(true).build());
+            RawHttp2.Frame frame;
+            do {
+                frame = client.read().orElseThrow();
+            } while (frame.stream() != 99);
+
+            assertThat(get(member).getKvs(0).getValue().size()).isEqualTo(VALUE_BYTES);
+            assertThat(KVGrpc.newBlockingStub(member.channel())
+                    .put(PutRequest.newBuilder().setKey(KEY).build()).hasHeader()).isTrue();
         }
     }
 

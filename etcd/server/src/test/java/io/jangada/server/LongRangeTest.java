@@ -171,7 +171,7 @@ class LongRangeTest {
     void canceledLongRangeFreesItsPlace() throws Exception {
         for (int round = 0; round < 3; round++) {
             List<Stalled> stalled = new ArrayList<>();
-            for (int i = 0; i < 64; i++) { // As many as may run at the same time.
+            for (int i = 0; i < 64; i++) { // More than may run at the same time.
                 Stalled call = new Stalled();
                 stalled.add(call);
                 KVGrpc.newStub(member.channel()).withMaxInboundMessageSize(Integer.MAX_VALUE)
@@ -186,16 +186,15 @@ class LongRangeTest {
 
     @Test
     void unreadLongRangeDoesNotBlockOthers() throws Exception {
-        List<Stalled> stalled = new ArrayList<>();
-        for (int i = 0; i < 20; i++) { // More than the member writes at the same time.
-            Stalled call = new Stalled();
-            stalled.add(call);
-            KVGrpc.newStub(member.channel()).withMaxInboundMessageSize(Integer.MAX_VALUE)
-                    .range(ALL, call);
-        }
-        assertThat(range(ALL).getKvsList()).isEqualTo(expected);
-        for (Stalled call : stalled) {
-            call.started.get(60, TimeUnit.SECONDS).cancel("enough", null);
+        try (RawHttp2 frozen = new RawHttp2(member.server().clientAddresses().getFirst().getPort(), 0)) {
+            for (int stream = 1; stream < 200; stream += 2) {
+                frozen.call(stream, "etcdserverpb.KV/Range", ALL);
+            }
+            RawHttp2.Frame frame;
+            do {
+                frame = frozen.read().orElseThrow();
+            } while (frame.type() != RawHttp2.HEADERS);
+            assertThat(range(ALL).getKvsList()).isEqualTo(expected);
         }
     }
 

@@ -4,6 +4,7 @@ package io.jangada.server.apply;
 import io.jangada.mvcc.KeyValue;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class Allowance {
     private static final int COPIES = 3;
 
     private final EtcdError refusal;
+    private LongConsumer growth = bytes -> {};
     private long leftBytes;
     /**
      * The limit for key-values that stay in memory until the request ends. Key-values that are
@@ -44,6 +46,16 @@ public final class Allowance {
      */
     public Allowance(long bytes, EtcdError refusal) {
         this(bytes, bytes, refusal);
+    }
+
+    /**
+     * An allowance of {@code bytes} for a read.
+     *
+     * @param growth gets the total that the read is about to hold; it may throw, and so end the read
+     */
+    public Allowance(long bytes, EtcdError refusal, LongConsumer growth) {
+        this(bytes, refusal);
+        this.growth = growth;
     }
 
     /** An allowance of {@code bytes}, of which at most {@code heldBytesMax} stay in memory. */
@@ -86,6 +98,7 @@ public final class Allowance {
         if (bytes > Math.min(leftBytes, heldBytesMax - heldBytes)) {
             throw new RequestRejected(refusal);
         }
+        growth.accept(heldBytes + bytes);
     }
 
     /**

@@ -26,7 +26,7 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
 
     /** The estimated memory for a key during the sort, besides its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 200;
-    private static final int PAGE_BYTES = 1 << 20;
+    private static final int PAGE_BYTES = 128 << 10;
 
     public Listing {
         keys = List.copyOf(keys);
@@ -50,6 +50,7 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
     public static Listing of(ReadView view, RangeRequest request, Allowance allowance) {
         List<Entry> entries = new ArrayList<>();
         long count = 0;
+        long heldBytes = 0;
         RangeRequest rest = request;
         RangePage page;
         do {
@@ -57,21 +58,32 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
             count += page.keyValues().size();
             for (KeyValue next : page.keyValues()) {
                 if (Selection.passes(request, next)) {
-                    allowance.take(KEY_OVERHEAD_BYTES + next.key().size());
+                    heldBytes += KEY_OVERHEAD_BYTES + next.key().size();
                     entries.add(entry(request.getKeysOnly() ? next.keyOnly() : next));
                 }
             }
+            if (request.getLimit() > 0 && entries.size() / 2 > request.getLimit()) {
+                sort(request, entries);
+                entries.subList((int) request.getLimit() + 1, entries.size()).clear(); // One more shows that keys are left out.
+                heldBytes = entries.stream().mapToLong(kept -> KEY_OVERHEAD_BYTES + kept.keyValue().key().size()).sum();
+            }
+            allowance.require(heldBytes);
             rest = page.hasMore()
                     ? RangeReader.after(rest, page.keyValues().getLast().key())
                     : rest;
         } while (page.hasMore());
-        if (RangeReader.needsSort(request)) {
-            entries.sort(Comparator.comparing(Entry::keyValue, Selection.order(request)));
-        }
+        allowance.take(heldBytes);
+        sort(request, entries);
         boolean hasMore = request.getLimit() > 0 && entries.size() > request.getLimit();
         List<Entry> returned = hasMore ? entries.subList(0, (int) request.getLimit()) : entries;
         return new Listing(returned.stream().map(entry -> entry.keyValue().key()).toList(),
                 returned.stream().mapToLong(Entry::bytes).sum(), hasMore, count);
+    }
+
+    private static void sort(RangeRequest request, List<Entry> entries) {
+        if (RangeReader.needsSort(request)) {
+            entries.sort(Comparator.comparing(Entry::keyValue, Selection.order(request)));
+        }
     }
 
     private static Entry entry(KeyValue returned) {

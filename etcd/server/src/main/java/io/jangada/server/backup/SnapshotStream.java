@@ -10,6 +10,8 @@ import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,6 +42,7 @@ final class SnapshotStream {
 
     private final SnapshotStreams all;
     private final ServerCallStreamObserver<SnapshotResponse> out;
+    private final Ticket ticket = Ticket.current();
     private final Runnable reset;
     private final long stallNanos;
     private final MessageDigest digest = SnapshotFile.sha256();
@@ -60,7 +63,7 @@ final class SnapshotStream {
     private volatile boolean hasTurn;
 
     /**
-     * A new backup.
+     * A new backup. Must be called while the call starts.
      *
      * @param all learns when the backup is over
      * @param reset resets the stream, if that is possible
@@ -84,8 +87,11 @@ final class SnapshotStream {
 
     /** Starts the backup when it is its turn. Does not block. */
     void begin() {
-        hasTurn = true;
-        pump();
+        // The backup has one part in memory at a time. It keeps the turn for that until its call ends.
+        ticket.ask(Lane.LARGE_RESPONSES, PART_BYTES, all.threads(), memory -> {
+            hasTurn = true;
+            pump();
+        });
     }
 
     private void pump() {

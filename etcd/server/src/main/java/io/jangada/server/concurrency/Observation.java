@@ -16,7 +16,11 @@ import io.jangada.mvcc.WatchListener;
 import io.jangada.mvcc.WatchRequest;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.apply.KvMessages;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.member.LocalMember;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,10 @@ final class Observation {
     private final ByteString name;
     private final ServerCallStreamObserver<LeaderResponse> out;
     private @Nullable Watch watch;
+    private final Ticket ticket = Ticket.current();
+    /** The turn that the observer has waited for, until the watch offers its events again. */
+    private @Nullable Turn awaited;
+    private boolean isWaiting;
     private boolean over;
 
     /** Must be called while the call starts. */
@@ -57,7 +65,7 @@ final class Observation {
 
     /** Finds the leader; any thread. */
     void begin() {
-        var ignored = kv.range(Queues.first(name))
+        var ignored = kv.range(Queues.first(name)).thenApply(this::sendLeader)
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     if (over) {
                         return;
@@ -71,6 +79,14 @@ final class Observation {
                 }));
     }
 
+    /* Runs on the thread that has read, while the read has its turn for memory. No watch is open, so the loop sends nothing meanwhile. */
+    private RangeResponse sendLeader(RangeResponse found) {
+        if (found.getKvsCount() > 0) {
+            send(found.getKvs(0), found.getHeader().getRevision());
+        }
+        return found;
+    }
+
     private void found(RangeResponse found) {
         long next = found.getHeader().getRevision() + 1;
         if (found.getKvsCount() == 0) {
@@ -79,7 +95,6 @@ final class Observation {
             return;
         }
         KeyValue leader = found.getKvs(0);
-        send(leader, found.getHeader().getRevision());
         watch(new KeyRange(leader.getKey(), ByteString.EMPTY), next, Set.of());
     }
 
@@ -89,17 +104,15 @@ final class Observation {
                 new WatchListener() {
                     @Override
                     public boolean offer(WatchBatch batch) {
-                        if (!out.isReady()) {
+                        if (isWaiting || !out.isReady()) {
+                            endAwaited();
                             return false;
                         }
-                        for (Event event : batch.events()) {
-                            if (isQueue || event.type() == EventType.DELETE) {
-                                findNext();
-                                return true;
-                            }
-                            send(KvMessages.message(event.keyValue()), event.revision());
+                        if (isQueue && !batch.events().isEmpty()) {
+                            findNext();
+                            return true;
                         }
-                        return true;
+                        return maybeSend(batch.events());
                     }
 
                     @Override
@@ -109,6 +122,40 @@ final class Observation {
                 });
     }
 
+    private boolean maybeSend(List<Event> events) {
+        List<Event> puts = events.stream().takeWhile(event -> event.type() != EventType.DELETE).toList();
+        long bytes = puts.stream().mapToLong(event -> event.keyValue().encodedBytes()).sum();
+        Turn turn = awaited != null ? awaited : ticket.maybeTake(Lane.ofResponse(bytes), bytes);
+        if (turn == null) {
+            await(bytes);
+            return false;
+        }
+        awaited = null;
+        puts.forEach(event -> send(KvMessages.message(event.keyValue()), event.revision()));
+        turn.end();
+        if (puts.size() < events.size()) {
+            findNext();
+        }
+        return true;
+    }
+
+    /* The events stay in the history. The turn may come at once, but the watch can resume only after it has seen the refusal. */
+    private void await(long bytes) {
+        isWaiting = true;
+        Watch refused = watch;
+        ticket.ask(Lane.ofResponse(bytes), bytes, loop, turn -> loop.execute(() -> {
+            isWaiting = false;
+            if (watch != null && watch.equals(refused)) {
+                awaited = turn;
+            } else {
+                turn.end();
+            }
+            if (watch != null) {
+                watch.resume();
+            }
+        }));
+    }
+
     /* Ignores later events of the same key: after the deletion, a new key belongs to a candidate at the end of the queue. */
     private void findNext() {
         cancelWatch();
@@ -116,13 +163,18 @@ final class Observation {
     }
 
     private void send(KeyValue leader, long revision) {
-        if (!over) {
-            out.onNext(LeaderResponse.newBuilder().setHeader(member.header(revision))
-                    .setKv(leader).build());
+        out.onNext(LeaderResponse.newBuilder().setHeader(member.header(revision)).setKv(leader).build());
+    }
+
+    private void endAwaited() {
+        if (awaited != null) {
+            awaited.end();
+            awaited = null;
         }
     }
 
     private void cancelWatch() {
+        endAwaited();
         if (watch != null) {
             watch.cancel();
             watch = null;

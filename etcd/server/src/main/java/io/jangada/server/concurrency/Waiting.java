@@ -38,7 +38,7 @@ final class Waiting<R> {
     private final Status expired;
     private final ServerCallStreamObserver<R> out;
     private @Nullable Place place;
-    private @Nullable Turn turn;
+    private @Nullable Predecessors predecessors;
     private boolean canceled;
 
     /**
@@ -73,15 +73,15 @@ final class Waiting<R> {
                 leave(taken);
                 return;
             }
-            turn = new Turn(queues, prefix, taken.revision(),
+            predecessors = new Predecessors(queues, prefix, taken.revision(),
                     () -> confirm(taken));
-            turn.watchPrevious();
+            predecessors.watchPrevious();
         }));
     }
 
     /* While the client waited, its lease or its permission may have ended. */
     private void confirm(Place taken) {
-        var ignored = kv.range(RangeRequest.newBuilder().setKey(taken.key()).build())
+        var ignored = kv.range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     Optional<EtcdError> refusal = standing.get();
                     if (failure != null) {
@@ -101,8 +101,8 @@ final class Waiting<R> {
 
     private void cancel() {
         canceled = true;
-        if (turn != null) {
-            turn.cancel();
+        if (predecessors != null) {
+            predecessors.cancel();
         }
         if (place != null) {
             leave(place);
@@ -111,7 +111,8 @@ final class Waiting<R> {
 
     /*
      * Deletes the client's key in the member's own name. The client may have lost the permission to
-     * delete its key, but other clients wait behind it.
+     * delete its key, but other clients wait behind it. Nor does the member need a turn, which a
+     * call that is over would never get.
      */
     private void leave(Place taken) {
         place = null;

@@ -21,6 +21,8 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.admission.Revocation;
+import io.jangada.server.internal.admission.WriteCost;
+import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
@@ -36,6 +38,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private final LocalMember member;
     private final Quota quota;
+    private final WaitingWrites waiting;
     private final RandomGenerator random;
     private final long ttlSecondsMin;
     private final LeaderCalls leader;
@@ -50,6 +53,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             LeaderCalls leader) {
         this.member = member;
         this.quota = quota;
+        this.waiting = new WaitingWrites(member);
         this.random = random;
         this.leader = leader;
         long millis = 3L * member.config().electionTicks() / 2
@@ -78,7 +82,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
         LeaseGrantRequest granted = LeaseGrantRequest.newBuilder().setID(id)
                 .setTTL(Math.max(ttlSecondsMin, request.getTTL())).build();
-        member.propose(InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(),
+        new WriteCall(waiting, ScheduledCall.current(member, out)).propose(
+                InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(), WriteCost.ONE,
                 new Unary<>(out, (applied, revision) -> ((LeaseGrantResponse) applied).toBuilder()
                         .setHeader(member.header(revision)).build()));
     }
@@ -118,7 +123,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /* Runs on a reader thread, not on an event loop: a lease may have very many keys, and the disk may be slow or damaged. */
     private void read(Runnable read, StreamObserver<?> out) {
-        member.readIndex(() -> KvService.dispatch(member.shortReaders(), read, out),
+        ScheduledCall<?> call = ScheduledCall.current(member, out);
+        member.readIndex(() -> ReaderTurn.ask(call, Lane.SHORT_READS, reader -> read.run()),
                 error -> out.onError(error.exception()));
     }
 

@@ -7,12 +7,11 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.KeyRange;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
-import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The answer to a deletion that returns more key-values than memory can hold. No member held them when it applied the deletion: this member
@@ -24,29 +23,18 @@ import java.util.List;
 record LongDeletion(LocalMember member, AccessGuard access, Caller caller,
         DeleteRangeRequest request, long deleted, long revision)
         implements
-            PlannedCall.Read<DeleteRangeResponse> {
+            LongRead {
 
     @Override
-    public DeleteRangeResponse whole(ReadView view, Allowance allowance) {
-        throw new RequestRejected(EtcdError.REQUEST_TOO_LARGE);
-    }
-
-    @Override
-    public Pieces pieces(ReadView view, Allowance allowance) {
-        KeyRange told = new KeyRange(request.getKey(), request.getRangeEnd());
-        TxnCall.requirePermission(access, caller, List.of(told));
-        Pieces all = new Pieces().add(DeleteRangeResponse.newBuilder()
+    public Plan plan(ReadView view, Allowance allowance) {
+        Pieces head = new Pieces().add(DeleteRangeResponse.newBuilder()
                 .setHeader(member.header(revision)).setDeleted(deleted).build().toByteString());
-        RangeRequest before = RangeRequest.newBuilder().setKey(request.getKey())
-                .setRangeEnd(request.getRangeEnd()).setRevision(revision - 1).build();
-        PlannedRange.Measured found = PlannedRange.Measured.of(view, before);
-        return all.add(DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, before, found.count(),
-                found.bytes());
-    }
-
-    /** The keys are already deleted. So the client must get an error that does not look like a refusal. */
-    @Override
-    public EtcdError refusal(EtcdError error) {
-        return EtcdError.TIMEOUT;
+        if (deleted == 0) {
+            return () -> Optional.of(head); // The revision belongs to an earlier write.
+        }
+        TxnCall.requirePermission(access, caller, List.of(new KeyRange(request.getKey(), request.getRangeEnd())));
+        Measurement found = new Measurement(view, RangeRequest.newBuilder().setKey(request.getKey())
+                .setRangeEnd(request.getRangeEnd()).setRevision(revision - 1).build());
+        return () -> found.step() ? Optional.of(head.add(DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, found)) : Optional.empty();
     }
 }

@@ -34,6 +34,7 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.member.LocalMember;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -126,7 +127,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> out) {
-        read(out, () -> hashAll(out));
+        ReaderTurn.ask(ScheduledCall.current(member, out), Lane.LONG_READS, reader -> hashAll(out));
     }
 
     private void hashAll(StreamObserver<HashResponse> out) {
@@ -142,10 +143,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         }
         out.onNext(response.setHash((int) crc.getValue()).build());
         out.onCompleted();
-    }
-
-    private void read(StreamObserver<?> out, Runnable task) {
-        run(member.readers(), out, task);
     }
 
     private static void run(Executor on, StreamObserver<?> out, Runnable task) {
@@ -164,13 +161,14 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> out) {
+        ScheduledCall<HashKVResponse> call = ScheduledCall.current(member, out);
         var ignored = hashes.apply(request.getRevision())
                 .orElseGet(() -> CompletableFuture.failedFuture(new NoSuchElementException()))
                 .whenComplete((hash, unknown) -> {
                     if (unknown == null) {
                         answer(hash, member.store().revision(), out);
                     } else {
-                        read(out, () -> hash(request, out));
+                        ReaderTurn.ask(call, Lane.LONG_READS, reader -> hash(request, out));
                     }
                 });
     }

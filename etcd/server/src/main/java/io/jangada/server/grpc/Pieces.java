@@ -3,11 +3,13 @@ package io.jangada.server.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
 import io.jangada.mvcc.KeyValue;
-import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.apply.Listing;
 import io.jangada.server.apply.RangeReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -19,8 +21,15 @@ import java.util.List;
  * the encoded message part by part. For one thread at a time.
  */
 final class Pieces {
+    /** The usual size of a part. */
+    static final int PART_BYTES = 64 << 10;
+    /** The estimated memory for the objects of a piece, and of a listed key. */
+    private static final int OBJECT_BYTES = 64;
+
     private final Deque<Piece> left = new ArrayDeque<>();
     private long bytes;
+    private long planBytes;
+    private long pageBytesMax;
 
     private sealed interface Piece {}
 
@@ -30,7 +39,7 @@ final class Pieces {
     private record Rows(int number, RangeRequest range, long count) implements Piece {}
 
     /** The key-values of {@code keys}, in this order. The first {@code sent} of them are already sent. */
-    private record Listed(int number, RangeRequest range, List<ByteString> keys, int sent)
+    private record Listed(RangeRequest range, List<ByteString> keys, int sent)
             implements
                 Piece {}
 
@@ -39,10 +48,16 @@ final class Pieces {
         return bytes;
     }
 
+    /** The memory for the pieces, and for the largest page of key-values. */
+    long heldBytes() {
+        return planBytes + pageBytesMax;
+    }
+
     /** Adds encoded fields. */
     Pieces add(ByteString made) {
         left.add(new Encoded(made));
         bytes += made.size();
+        planBytes += OBJECT_BYTES + made.size();
         return this;
     }
 
@@ -60,79 +75,90 @@ final class Pieces {
         var ignored = add(prefix.toByteString());
         left.addAll(message.left);
         bytes += message.bytes;
+        planBytes += message.planBytes;
+        pageBytesMax = Math.max(pageBytesMax, message.pageBytesMax);
     }
 
-    /**
-     * Adds the first {@code count} key-values of {@code range}, in the order of keys, each as field {@code number}, which is below 16.
-     *
-     * @param range with its revision
-     * @param encodedBytes the total length of the encoded key-values, each with its length before it
-     */
-    Pieces add(int number, RangeRequest range, long count, long encodedBytes) {
-        if (count > 0) {
-            left.add(new Rows(number, range, count));
-            bytes += count + encodedBytes; // Each tag has one byte.
+    /** Adds the key-values that are {@code found}, each as field {@code number}, which is below 16. */
+    Pieces add(int number, Measurement found) {
+        if (found.count() > 0) {
+            left.add(new Rows(number, found.range(), found.count()));
+            bytes += found.count() + found.bytes(); // Each tag has one byte.
+            pageBytesMax = Math.max(pageBytesMax, found.pageBytesMax());
         }
         return this;
     }
 
-    /** Adds the key-values of {@code keys}, in this order. */
-    Pieces add(int number, RangeRequest range, List<ByteString> keys, long encodedBytes) {
+    /** Adds the key-values of {@code listing} to the response to {@code range}. Each has about {@code keyValueBytesMax} at most. */
+    Pieces add(RangeRequest range, Listing listing, long keyValueBytesMax) {
+        List<ByteString> keys = listing.keys();
         if (!keys.isEmpty()) {
-            left.add(new Listed(number, range, keys, 0));
-            bytes += keys.size() + encodedBytes;
+            left.add(new Listed(range, keys, 0));
+            bytes += keys.size() + listing.bytes();
+            planBytes += keys.stream().mapToLong(key -> OBJECT_BYTES + key.size()).sum();
+            pageBytesMax = Math.max(pageBytesMax, Math.min(listing.bytes(), keyValueBytesMax));
         }
         return this;
     }
 
-    /**
-     * Takes the next part. It has about {@code partBytes}, since it ends with a whole key-value. The last part is shorter; after it, parts
-     * are empty.
-     */
-    ByteString next(ReadView view, int partBytes) {
-        ByteString.Output part = ByteString.newOutput(partBytes);
-        CodedOutputStream to = CodedOutputStream.newInstance(part);
-        try {
-            while (!left.isEmpty() && part.size() < partBytes) {
-                switch (left.remove()) {
-                    case Encoded made -> to.writeRawBytes(made.bytes);
-                    case Rows rows -> write(view, rows, partBytes, to);
-                    case Listed listed -> write(view, listed, to);
-                }
-                to.flush();
-            }
-        } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into memory", impossible);
+    /** Takes the next part, from the view of the plan. It may exceed {@link #PART_BYTES} by a page. After the last one, parts are empty. */
+    ByteString next(ReadView view) {
+        ByteString part = ByteString.EMPTY;
+        while (!left.isEmpty() && part.size() < PART_BYTES) {
+            part = part.concat(switch (left.remove()) {
+                case Encoded made -> take(made);
+                case Rows rows -> take(view, rows);
+                case Listed listed -> take(view, listed);
+            });
         }
-        return part.toByteString();
+        return part;
     }
 
-    private void write(ReadView view, Rows rows, int partBytes, CodedOutputStream to)
-            throws IOException {
-        RangePage page = RangeReader.page(view, rows.range, rows.count, partBytes);
-        for (KeyValue keyValue : page.keyValues()) {
-            write(rows.number, keyValue, to);
+    private ByteString take(Encoded made) {
+        if (made.bytes.size() <= PART_BYTES) {
+            return made.bytes;
         }
-        long after = rows.count - page.keyValues().size();
+        left.addFirst(new Encoded(made.bytes.substring(PART_BYTES)));
+        return made.bytes.substring(0, PART_BYTES);
+    }
+
+    private ByteString take(ReadView view, Rows rows) {
+        List<KeyValue> page = RangeReader.page(view, rows.range, rows.count, PART_BYTES).keyValues();
+        long after = rows.count - page.size();
         if (after > 0) {
-            left.addFirst(new Rows(rows.number,
-                    RangeReader.after(rows.range, page.keyValues().getLast().key()), after));
+            ByteString last = ByteString.copyFrom(page.getLast().key().asReadOnlyByteBuffer()); // A slice would keep its value in memory.
+            left.addFirst(new Rows(rows.number, RangeReader.after(rows.range, last), after));
         }
+        return encoded(rows.number, page);
     }
 
-    private void write(ReadView view, Listed listed, CodedOutputStream to) throws IOException {
+    private ByteString take(ReadView view, Listed listed) {
         RangeRequest one = listed.range.toBuilder().setKey(listed.keys.get(listed.sent))
                 .clearRangeEnd().build();
-        write(listed.number, RangeReader.page(view, one, 0, 1).keyValues().getFirst(), to);
         if (listed.sent + 1 < listed.keys.size()) {
-            left.addFirst(new Listed(listed.number, listed.range, listed.keys, listed.sent + 1));
+            left.addFirst(new Listed(listed.range, listed.keys, listed.sent + 1));
         }
+        return encoded(RangeResponse.KVS_FIELD_NUMBER, RangeReader.page(view, one, 0, 1).keyValues());
     }
 
-    private static void write(int number, KeyValue keyValue, CodedOutputStream to)
-            throws IOException {
-        to.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        to.writeUInt32NoTag(keyValue.encodedBytes());
-        keyValue.writeTo(to);
+    private static ByteString encoded(int number, List<KeyValue> keyValues) {
+        int size = 0;
+        for (KeyValue keyValue : keyValues) {
+            int length = keyValue.encodedBytes();
+            size += 1 + CodedOutputStream.computeUInt32SizeNoTag(length) + length;
+        }
+        byte[] encoded = new byte[size];
+        CodedOutputStream to = CodedOutputStream.newInstance(encoded);
+        try {
+            for (KeyValue keyValue : keyValues) {
+                to.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                to.writeUInt32NoTag(keyValue.encodedBytes());
+                keyValue.writeTo(to);
+            }
+            to.checkNoSpaceLeft();
+        } catch (IOException impossible) {
+            throw new IllegalStateException("encoding into an array of the right size", impossible);
+        }
+        return UnsafeByteOperations.unsafeWrap(encoded);
     }
 }

@@ -3,57 +3,49 @@ package io.jangada.server.grpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeRequest.SortOrder;
 import io.jangada.api.etcd.RangeRequest.SortTarget;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.mvcc.RangePage;
-import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
-import io.jangada.server.apply.RequestRejected;
-import io.jangada.server.error.EtcdError;
-import io.jangada.server.member.LocalMember;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A range that is sent as a stream of messages, all from one revision (etcd 3.7: RangeStream). Each message is read when the client has
  * room for it. The last one has the header and the count. The first message has ten keys; the next ones grow, up to the size limit of a
- * request. Runs on the readers, one task at a time.
+ * request. Each message is a read with its own turns, and the stream holds nothing between them. For one thread at a time.
  */
 final class RangeStream {
     private static final int FIRST_KEYS = 10;
     private static final int KEYS_MAX = 10_000;
     /** The maximum size of a sorted answer, which is one message. */
     private static final long SORTED_BYTES_MAX = 4 << 20;
-    /** Signals that a sorted answer is too large. The client gets another text, which names the limit. */
-    private static final EtcdError SORTED_TOO_LARGE = EtcdError.REQUEST_TOO_LARGE;
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    private final LocalMember member;
+    private final ScheduledCall<RangeStreamResponse> call;
     private final RangeRequest request;
     private final ServerCallStreamObserver<RangeStreamResponse> out;
-    /** The calls of {@link #pump} that are not handled yet; above 0 while a task runs. */
-    private final AtomicInteger calls = new AtomicInteger();
-    private ByteString next;
+    /** Whether the stream waits for its client. The thread that clears this reads the next message. */
+    private final AtomicBoolean isIdle = new AtomicBoolean();
+    private RangeRequest rest;
     /** The newest revision when the stream began. A client that watches from the next one on misses no event. */
     private long begunAt;
-    private long revision;
     private long sent;
     private long keys = FIRST_KEYS;
-    private boolean over;
 
     /** Must be called while the call starts. */
-    RangeStream(LocalMember member, RangeRequest request,
-            ServerCallStreamObserver<RangeStreamResponse> out) {
-        this.member = member;
+    RangeStream(ScheduledCall<RangeStreamResponse> call, RangeRequest request) {
+        this.call = call;
         this.request = request;
-        this.out = out;
-        this.next = request.getKey();
-        this.revision = request.getRevision();
+        this.rest = request;
+        this.out = (ServerCallStreamObserver<RangeStreamResponse>) call.out();
+        out.setOnCancelHandler(() -> {});
+        out.setOnReadyHandler(this::maybeRead);
     }
 
     /** Whether {@code request} can be answered as a stream: it has no filter, and no order but that of the keys (etcd: IsDefaultOrdering). */
@@ -70,95 +62,81 @@ final class RangeStream {
                 "etcdserver: range streams have neither an order nor revision filters");
     }
 
-    /** Sends as many messages as the client has room for. Called when the read is permitted, and when the client has room again. */
-    void pump() {
-        if (calls.getAndIncrement() == 0) {
-            try {
-                member.readers().execute(Unexpected.guarded(this::run, out));
-            } catch (RejectedExecutionException full) {
-                fail(EtcdError.TOO_MANY_REQUESTS);
-            }
+    /** Reads the next message as soon as the client has room. Called when the read is permitted, and after each message. */
+    void resume() {
+        isIdle.set(true);
+        maybeRead();
+    }
+
+    private void maybeRead() {
+        if (out.isReady() && isIdle.compareAndSet(true, false)) {
+            NextMessage next = new NextMessage();
+            new ReadCall<>(call.answering(next), next).begin();
         }
     }
 
-    private void run() {
-        int seen;
-        do {
-            seen = calls.get();
-            try {
-                while (!over && out.isReady()) {
-                    part();
-                    if (!over && hasGivenWay()) {
-                        return;
-                    }
-                }
-            } catch (RequestRejected rejected) {
-                fail(rejected.error());
-            }
-        } while (calls.addAndGet(-seen) != 0);
-    }
+    /** Reads one message, perhaps several times. The stream moves on only when the message is sent. */
+    private final class NextMessage implements Read<RangeResponse>, StreamObserver<RangeResponse> {
+        private boolean isLast;
 
-    /* Puts the rest of the work behind other readers' tasks: otherwise, a fast client could occupy a reader as long as it likes. */
-    private boolean hasGivenWay() {
-        try {
-            member.readers().execute(Unexpected.guarded(this::run, out));
-            return true;
-        } catch (RejectedExecutionException full) {
-            return false;
+        @Override
+        public RangeResponse whole(MeteredView view, Allowance allowance) {
+            if (sent == 0) {
+                begunAt = view.unmetered().revision();
+                rest = request.getRevision() > 0 ? request : request.toBuilder().setRevision(begunAt).build();
+            }
+            // A target without an order sorts too. The last key may come first, so there is only one message.
+            isLast = request.getCountOnly() || !RangeReader.isInOrder(request);
+            RangeResponse.Builder part = isLast ? RangeReader.read(view, rest, allowance) : page(view, allowance);
+            return (isLast ? part.setHeader(call.member().header(begunAt)) : part).build();
         }
-    }
 
-    private void part() {
-        long left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() - sent;
-        RangeResponse.Builder part;
-        try (ReadView view = member.store().view()) {
-            if (begunAt == 0) {
-                begunAt = view.revision();
-                revision = revision <= 0 ? begunAt : revision;
+        private RangeResponse.Builder page(MeteredView view, Allowance allowance) {
+            long left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() - sent;
+            RangePage page = view.first(rest.toBuilder().setLimit(Math.min(keys, left)).build(),
+                    call.member().config().maxRequestBytes(), allowance, ResponseMemory.wholeBytesMax(call.ticket()) / 2);
+            isLast = !page.hasMore() || page.keyValues().size() == left;
+            if (!isLast) {
+                return RangeReader.response(page, 0).clearMore();
             }
-            RangeRequest rest = request.toBuilder().setKey(next).setRevision(revision).build();
-            if (request.getCountOnly()) {
-                over = true;
-                part = RangeResponse.newBuilder().setCount(RangeReader.count(view, rest));
-            } else if (!RangeReader.isInOrder(request)) {
-                over = true; // A target without an order sorts too. The last key may come first, so there is only one message.
-                part = RangeReader.read(RangeReader.Source.of(view), rest,
-                        new Allowance(SORTED_BYTES_MAX, SORTED_TOO_LARGE));
-            } else {
-                part = part(view, rest, Math.min(keys, left));
-            }
-            if (over) {
-                part.setHeader(member.header(begunAt));
-            }
-        }
-        out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
-        if (over) {
-            out.onCompleted();
-        }
-    }
-
-    private RangeResponse.Builder part(ReadView view, RangeRequest rest, long limit) {
-        RangePage page = RangeReader.page(view, rest, limit, member.config().maxRequestBytes());
-        long before = sent;
-        sent += page.keyValues().size();
-        over = !page.hasMore() || sent == request.getLimit();
-        if (over) {
             return RangeReader.response(page,
-                    page.hasMore() ? before + RangeReader.count(view, rest) : sent);
+                    sent + (page.hasMore() ? RangeReader.count(view.unmetered(), rest) : page.keyValues().size()));
         }
-        RangeResponse.Builder part = RangeReader.response(page, 0).clearMore();
-        next = page.keyValues().getLast().key().concat(ZERO);
-        keys = Math.min(KEYS_MAX, keys * 2);
-        return part;
-    }
 
-    private void fail(EtcdError error) {
-        over = true;
-        out.onError(error == SORTED_TOO_LARGE
-                ? Status.RESOURCE_EXHAUSTED
-                        .withDescription("etcdserver: a sorted range stream may have "
-                                + SORTED_BYTES_MAX + " bytes, and this one has more: use Range")
-                        .asRuntimeException()
-                : error.exception());
+        @Override
+        public long bytesMax(long responseBytesMax) {
+            return RangeReader.isInOrder(request) ? Long.MAX_VALUE : SORTED_BYTES_MAX;
+        }
+
+        @Override
+        public StatusRuntimeException tooLarge() {
+            return Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: a sorted range stream may have "
+                    + SORTED_BYTES_MAX + " bytes, and this one has more: use Range").asRuntimeException();
+        }
+
+        @Override
+        public void onNext(RangeResponse part) {
+            out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
+            if (!isLast) {
+                sent += part.getKvsCount();
+                // The key is copied, since a slice would keep its value in memory.
+                rest = RangeReader.after(rest, ByteString.copyFrom(part.getKvsList().getLast().getKey().asReadOnlyByteBuffer()));
+                keys = Math.min(KEYS_MAX, keys * 2);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            out.onError(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            if (isLast) {
+                out.onCompleted();
+            } else {
+                resume();
+            }
+        }
     }
 }

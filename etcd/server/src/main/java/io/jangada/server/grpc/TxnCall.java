@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.ResponseHeader;
@@ -13,6 +14,7 @@ import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.RangeResult;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.KvMessages;
 import io.jangada.server.apply.RangeReader;
@@ -25,30 +27,38 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A transaction that only reads. Like a range, it needs no log entry (etcd: Txn). Immutable. */
-record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest request)
-        implements
-            PlannedCall.Read<TxnResponse> {
+record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller caller, TxnRequest request)
+        implements Read<TxnResponse>, LongRead {
 
     @Override
-    public TxnResponse whole(ReadView view, Allowance allowance) {
+    public TxnResponse whole(MeteredView metered, Allowance allowance) {
+        ReadView view = metered.unmetered();
         List<KeyRange> ranges = new ArrayList<>();
-        TxnResponse response = reader(view, ranges, allowance).read(request);
+        TxnResponse response = reader(view, metered, ranges, allowance).read(request);
         requirePermission(access, caller, ranges);
         return response.toBuilder().setHeader(member.header(view.revision())).build();
     }
 
     @Override
-    public Pieces pieces(ReadView view, Allowance allowance) {
-        List<KeyRange> ranges = new ArrayList<>();
-        Pieces all = pieces(view, reader(view, ranges, allowance), request,
-                member.header(view.revision()), ranges);
-        requirePermission(access, caller, ranges);
-        return all;
+    public StatusRuntimeException tooLarge() {
+        return LongAnswers.tooLong(EtcdError.REQUEST_TOO_LARGE.status());
     }
 
-    private static Pieces pieces(ReadView view, TxnReader reader, TxnRequest txn,
+    @Override
+    public Plan plan(ReadView view, Allowance allowance) {
+        return () -> {
+            List<KeyRange> ranges = new ArrayList<>();
+            Pieces all = pieces(view, reader(view, RangeReader.Source.of(view), ranges, allowance), request,
+                    member.header(view.revision()), ranges);
+            requirePermission(access, caller, ranges);
+            return Optional.of(all);
+        };
+    }
+
+    private Pieces pieces(ReadView view, TxnReader reader, TxnRequest txn,
             ResponseHeader header, List<KeyRange> ranges) {
         boolean succeeds = reader.succeeds(txn);
         Pieces all = new Pieces().add(TxnResponse.newBuilder().setHeader(header)
@@ -62,7 +72,7 @@ record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest
                 RangeRequest range = op.getRequestRange();
                 reader.check(range);
                 ranges.add(new KeyRange(range.getKey(), range.getRangeEnd()));
-                one.add(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, PlannedRange.pieces(view, range,
+                one.add(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, new RangeRead(member, counts, range).pieces(view,
                         KvMessages.header(view.revision()), reader.allowance()));
             }
             all.add(TxnResponse.RESPONSES_FIELD_NUMBER, one);
@@ -70,18 +80,18 @@ record TxnCall(LocalMember member, AccessGuard access, Caller caller, TxnRequest
         return all;
     }
 
-    private static TxnReader reader(ReadView view, List<KeyRange> ranges, Allowance allowance) {
+    private static TxnReader reader(ReadView view, RangeReader.Source source, List<KeyRange> ranges, Allowance allowance) {
         return new TxnReader(new RangeReader.Source() {
             @Override
             public RangeResult range(KeyRange range, RangeOptions options) {
                 ranges.add(range);
-                return view.range(range, options);
+                return source.range(range, options);
             }
 
             @Override
             public RangePage page(KeyRange range, RangeOptions options, long bytesMax) {
                 ranges.add(range);
-                return view.page(range, options, bytesMax);
+                return source.page(range, options, bytesMax);
             }
         }, view.revision(), view.compactRevision(), allowance);
     }

@@ -140,7 +140,7 @@ public final class LocalMember {
     }
 
     /**
-     * Runs short reads, so that they do not wait behind long ones: single keys, the first megabytes of a range, and estimates of a
+     * Runs short reads, so that they do not wait behind long ones: single keys, the first page of a range, and estimates of a
      * request's size. Rejects them if too many wait.
      */
     public Executor shortReaders() {

@@ -14,12 +14,11 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember.Answer;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Proposes requests to the Raft group and answers them. If the member is overloaded, it refuses them. Thread-safe; no method blocks. */
+/** Proposes requests to the Raft group and answers them. It refuses them if their {@link Backlog} is full. Thread-safe; no method blocks. */
 final class Proposer {
-    /** If more committed entries are not yet applied, requests are refused (etcd: maxGapBetweenApplyAndCommitIndex). */
+    /** The limit for committed entries that are not applied yet (etcd: maxGapBetweenApplyAndCommitIndex). */
     private static final long APPLY_GAP_MAX = 5_000;
     /** The same limit for requests with priority (etcd: the gate PriorityRequest). */
     private static final long PRIORITY_APPLY_GAP_MAX = 10_000;
@@ -31,13 +30,12 @@ final class Proposer {
     private final Retries retries;
     private final RequestTracer tracer;
     private final int requestBytesMax;
-    private final long pendingBytesMax;
-    /** The size of the commands that have no result yet. */
-    private final AtomicLong pendingBytes = new AtomicLong();
+    private final Backlog usual;
+    private final Backlog withPriority = new Backlog(PRIORITY_APPLY_GAP_MAX, Long.MAX_VALUE);
 
     /** A request on its way into the log. It arrived in {@code term}, at {@code begunNanos}. */
     private record Proposal(Bytes command, long term, long begunNanos, Caller caller,
-            RequestTrace trace) {}
+            RequestTrace trace, Backlog backlog) {}
 
     Proposer(RaftNode<ApplyResult> node, Clock clock, Retries retries, RequestTracer tracer,
             int requestBytesMax, long pendingBytesMax) {
@@ -46,15 +44,14 @@ final class Proposer {
         this.retries = retries;
         this.tracer = tracer;
         this.requestBytesMax = requestBytesMax;
-        this.pendingBytesMax = pendingBytesMax;
+        // The two lanes for writes have pendingBytesMax together, and each may exceed its part by one request.
+        this.usual = new Backlog(APPLY_GAP_MAX, 2 * pendingBytesMax + requestBytesMax);
     }
 
     void propose(Caller caller, InternalRaftRequest request, Answer answer) {
         RaftStatus status = node.status();
-        boolean hasPriority = hasPriority(caller, request);
-        long gapMax = hasPriority ? PRIORITY_APPLY_GAP_MAX : APPLY_GAP_MAX;
-        if (status.commit() - status.applied() > gapMax
-                || (!hasPriority && pendingBytes.get() >= pendingBytesMax)) {
+        Backlog backlog = hasPriority(caller, request) ? withPriority : usual;
+        if (backlog.isFull(status.commit() - status.applied())) {
             answer.failed(EtcdError.TOO_MANY_REQUESTS);
             return;
         }
@@ -65,10 +62,10 @@ final class Proposer {
             answer.failed(EtcdError.REQUEST_TOO_LARGE);
             return;
         }
-        pendingBytes.addAndGet(encoded.length);
+        backlog.add(encoded.length);
         long now = clock.nanos();
         RequestTrace trace = tracer.begin(Way.PROPOSAL, caller, now);
-        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace), answer);
+        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace, backlog), answer);
     }
 
     /**
@@ -81,7 +78,7 @@ final class Proposer {
 
     private void attempt(Proposal proposal, Answer answer) {
         var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
-            pendingBytes.addAndGet(-proposal.command().size());
+            proposal.backlog().remove(proposal.command().size(), result);
             Answer traced = RequestTracer.carry(endTrace(proposal, result), answer);
             if (failure != null) {
                 traced.failed(EtcdError.STOPPED);
@@ -92,7 +89,7 @@ final class Proposer {
                     answer(applied.result(), traced);
                 case ProposalResult.Refused<ApplyResult> refused -> {
                     if (retries.maybeReserve(refused.reason(), traced, proposal.begunNanos())) {
-                        pendingBytes.addAndGet(proposal.command().size());
+                        proposal.backlog().add(proposal.command().size());
                         retries.schedule(answer, proposal.begunNanos(),
                                 once -> attempt(proposal, once));
                     }

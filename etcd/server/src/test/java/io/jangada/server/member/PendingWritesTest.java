@@ -13,14 +13,16 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member whose heap has room for two waiting puts. In virtual time. */
+/** A member whose backstop has room for two puts, which ask for no turn. In virtual time. */
 class PendingWritesTest {
     private static final InternalRaftRequest PUT = InternalRaftRequest.newBuilder()
             .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"))
@@ -28,7 +30,7 @@ class PendingWritesTest {
             .build();
     private static final InternalRaftRequest ALARM = InternalRaftRequest.newBuilder()
             .setAlarm(AlarmRequest.getDefaultInstance()).build();
-    private static final Sizes SIZES = new Sizes(1 << 20, 32 * 2_000, 1);
+    private static final Sizes SIZES = new Sizes(1 << 20, 32 * 400, 1);
     private static final String DONE = "done";
     private static final String REFUSED = EtcdError.TOO_MANY_REQUESTS.name();
     private static final String LATE = EtcdError.NEVER_PROPOSED.name();
@@ -67,7 +69,7 @@ class PendingWritesTest {
         MvccStore store = MvccStore.open(new MemoryBackend());
         LocalMember usual = virtual.startAmong(members, store,
                 new Applier(store, List.of(), new ApplyObserver() {}));
-        return new LocalMember(usual.config(), 1, 1, store, usual.node(), usual.loop(),
+        return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).maxRequestBytes(1_200).build(), 1, 1, store, usual.node(), usual.loop(),
                 virtual.loops().clock(), usual.readers(), usual.readers(), SIZES);
     }
 

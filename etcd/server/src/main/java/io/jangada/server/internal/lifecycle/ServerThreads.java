@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 
 /** The event loops and the readers of one member. docs/reference/threads.md says what each may wait for. Thread-safe. */
 final class ServerThreads implements AutoCloseable {
+    private static final int UNSCHEDULED_TASKS_MAX = 10_000;
+
     private final ServerLoops loops = new ServerLoops();
     private final EventLoopGroup clientLoops;
     /** Apart from the clients' loops, so that heartbeats and entries do not wait behind requests. */
@@ -40,9 +42,12 @@ final class ServerThreads implements AutoCloseable {
         shortReaders = pool("short-read-", sizes.readers(), config);
     }
 
-    private static ThreadPoolExecutor pool(String prefix, int count, ServerConfig config) {
+    /* The scheduler gives the turns, and each turn must find a thread. The spare threads stand in for short reads that have become long, and
+     * for the member's own hashes. Only work without a turn can fill the queue. */
+    private static ThreadPoolExecutor pool(String prefix, int turns, ServerConfig config) {
+        int count = 2 * turns;
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(config.limits().rangesWaitingMax()),
+                new ArrayBlockingQueue<>(UNSCHEDULED_TASKS_MAX),
                 Thread.ofPlatform().daemon().name(prefix + config.name() + "-", 0).factory());
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * so each deletion wakes only one client. It reads this member's store, which is sufficient: the
  * store has this client's place, and so all earlier ones. Belongs to the watch loop.
  */
-final class Turn {
+final class Predecessors {
     private final MvccStore store;
     private final WatchHub hub;
     private final EventLoop loop;
@@ -37,7 +37,7 @@ final class Turn {
      *
      * @param come runs on the loop when all earlier places are gone
      */
-    Turn(QueueAccess queues, ByteString prefix, long revision, Runnable come) {
+    Predecessors(QueueAccess queues, ByteString prefix, long revision, Runnable come) {
         this.store = queues.member().store();
         this.hub = queues.hub();
         this.loop = queues.watchLoop();
@@ -70,13 +70,13 @@ final class Turn {
                 Set.of(EventType.PUT), false), new WatchListener() {
                     @Override
                     public boolean offer(WatchBatch batch) {
-                        loop.execute(Turn.this::watchPrevious);
+                        loop.execute(Predecessors.this::watchPrevious);
                         return true;
                     }
 
                     @Override
                     public void compacted(long compactRevision) {
-                        loop.execute(Turn.this::watchPrevious);
+                        loop.execute(Predecessors.this::watchPrevious);
                     }
                 });
     }

@@ -1,0 +1,55 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.grpc;
+
+import com.google.protobuf.Message;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.RangeStreamResponse;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.api.etcd.TxnResponse;
+import io.jangada.server.apply.TxnReader;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.member.LocalMember;
+
+/** The reads of the KV service. Their requests are checked already. Thread-safe; no method blocks. */
+final class KvReads {
+    private final LocalMember member;
+    private final LongRanges ranges;
+    private final AccessGuard access;
+    private final PageCounts counts = new PageCounts();
+
+    KvReads(LocalMember member, LongRanges ranges, AccessGuard access) {
+        this.member = member;
+        this.ranges = ranges;
+        this.access = access;
+    }
+
+    void range(RangeRequest request, ScheduledCall<RangeResponse> call) {
+        permit(call, request.getSerializable(),
+                readCall(call, new RangeRead(member, counts, request), RangeResponse.getDefaultInstance())::begin);
+    }
+
+    void txn(TxnRequest request, ScheduledCall<TxnResponse> call) {
+        permit(call, TxnReader.isSerializable(request),
+                readCall(call, new TxnCall(member, counts, access, Caller.current(), request), TxnResponse.getDefaultInstance())::begin);
+    }
+
+    void stream(RangeRequest request, ScheduledCall<RangeStreamResponse> call) {
+        permit(call, request.getSerializable(), new RangeStream(call, request)::resume);
+    }
+
+    private <T extends Message, R extends Read<T> & LongRead> ReadCall<T> readCall(ScheduledCall<T> call, R read, T empty) {
+        return read.shape() != Read.Shape.KEY && call.takesParts()
+                ? new ReadCall<>(call, read, memory -> ranges.send(call, read, memory, empty))
+                : new ReadCall<>(call, read);
+    }
+
+    private void permit(ScheduledCall<?> call, boolean isSerializable, Runnable read) {
+        if (isSerializable) {
+            read.run();
+        } else {
+            member.readIndex(call.loop(), Unexpected.guarded(read, call.out()), call::fail);
+        }
+    }
+}

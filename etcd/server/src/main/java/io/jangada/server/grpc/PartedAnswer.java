@@ -1,0 +1,153 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.grpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.jangada.mvcc.ReadView;
+import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.apply.Allowance;
+import io.jangada.server.apply.RequestRejected;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Ticket;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A response that the member plans, and then reads and sends part by part, all from one view (ADR 10). It keeps one turn for memory from
+ * its plan to its end, which covers its largest part. So a response that has begun waits only for a reader thread and for its client.
+ *
+ * <p>Its steps run on the readers, one at a time. Any thread may release it: a lock keeps the view open during a step.
+ */
+final class PartedAnswer<T extends Message> implements LongAnswer {
+    /** A view keeps old rows on the disk. Each takes at least this part of the memory for responses, which bounds their number. */
+    static final int VIEWS_MAX = 256;
+
+    private final LongRanges all;
+    private final ScheduledCall<T> call;
+    private final LongRead read;
+    private final ResponseMemory memory;
+    private final AnswerStream<T> stream;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable ReadView view;
+    private LongRead.@Nullable Plan plan;
+    private Pieces pieces = new Pieces();
+    /** Written by the thread that ends the call; read by the steps. */
+    private volatile boolean isReleased;
+
+    PartedAnswer(LongRanges all, ScheduledCall<T> call, LongRead read, ResponseMemory memory, AnswerStream<T> stream) {
+        this.all = all;
+        this.call = call;
+        this.read = read;
+        this.memory = memory;
+        this.stream = stream;
+    }
+
+    /** The turn for a response whose pieces hold {@code heldBytes}. */
+    static long turnBytes(Ticket ticket, long heldBytes) {
+        return Math.max(Math.max(heldBytes, Pieces.PART_BYTES), ticket.capacity(Lane.LARGE_RESPONSES) / VIEWS_MAX);
+    }
+
+    /** Plans and sends the response, as soon as it has the memory. Does not block. */
+    void begin() {
+        call.context().addListener(over -> release(), Runnable::run);
+        long bytes = turnBytes(call.ticket(), ResponseMemory.FIRST_BYTES);
+        if (memory.maybeCover(bytes)) {
+            open();
+        } else {
+            memory.await(bytes, this::open);
+        }
+    }
+
+    private void open() {
+        step(() -> view = call.member().store().view());
+        planNext();
+    }
+
+    private void planNext() {
+        ReaderTurn.ask(call, Lane.LONG_READS, reader -> {
+            try {
+                step(this::plan);
+            } catch (NoTurn missing) {
+                step(this::closeView);
+                memory.await(2 * missing.amount(), this::open);
+            } catch (RequestRejected rejected) {
+                release();
+                call.fail(rejected.error());
+            }
+        });
+    }
+
+    private void plan() {
+        if (plan == null) {
+            plan = read.plan(Objects.requireNonNull(view), new Allowance(
+                    call.member().config().limits().responseBytesMax(), EtcdError.TOO_MANY_REQUESTS, memory::growTo));
+        }
+        plan.step().ifPresentOrElse(this::send, this::planNext);
+    }
+
+    private void send(Pieces planned) {
+        if (planned.bytes() > Integer.MAX_VALUE) {
+            call.out().onError(Status.RESOURCE_EXHAUSTED.withDescription(
+                    "trying to send message larger than max (" + planned.bytes() + " vs. " + Integer.MAX_VALUE + ")")
+                    .asRuntimeException());
+            return;
+        }
+        memory.keep(turnBytes(call.ticket(), planned.heldBytes()));
+        pieces = planned;
+        stream.complete(this);
+    }
+
+    @Override
+    public int bytes() {
+        return (int) pieces.bytes();
+    }
+
+    @Override
+    public void next(Consumer<ByteString> part) {
+        // The call has its status already. After a failure the part is empty, so that the client sees an incomplete message.
+        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.LONG_READS, reader -> {
+            step(() -> part.accept(pieces.next(Objects.requireNonNull(view))));
+            reader.endOnLoop();
+        });
+    }
+
+    private void step(Runnable work) {
+        lock.lock();
+        try {
+            if (!isReleased) {
+                work.run();
+            }
+        } finally {
+            lock.unlock();
+            if (isReleased) {
+                release();
+            }
+        }
+    }
+
+    /** Closes the view: now, or at the end of the step that runs. Does not block. */
+    void release() {
+        isReleased = true;
+        if (lock.tryLock()) {
+            try {
+                closeView();
+            } finally {
+                lock.unlock();
+            }
+            all.ended(this);
+        }
+    }
+
+    private void closeView() {
+        plan = null;
+        if (view != null) {
+            view.close();
+            view = null;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.admission;
+
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RequestOp;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.server.apply.Allowance;
+import io.jangada.server.internal.scheduler.Lane;
+import java.util.List;
+
+/**
+ * An estimate of what a write costs besides the bytes of its request. It decides only how long the write waits. Immutable.
+ *
+ * @param rows the time to apply the write, as the number of rows that a scan reads in that time
+ * @param responseBytes the memory for the response, as {@link Allowance} estimates it
+ */
+public record WriteCost(long rows, long responseBytes) {
+    private static final int OPERATION_ROWS = 32;
+    private static final int DELETION_ROWS = 8;
+    private static final int COUNT_ROWS = 128;
+    private static final int ROW_BYTES = 1 << 10;
+    /** The lane of small writes holds this many single operations. */
+    private static final int OPERATIONS_IN_FLIGHT = 1_024;
+    /** A write with more work is slow. */
+    static final int SMALL_ROWS_MAX = 32 * OPERATION_ROWS;
+    /** A write with this much work takes the whole lane of large writes. */
+    static final int LANE_ROWS = 256 * OPERATION_ROWS;
+    private static final long SMALL_RESPONSE_BYTES_MAX = Allowance.bytes(128, Lane.SMALL_BYTES_MAX);
+
+    /** One operation on one key. */
+    public static final WriteCost ONE = new WriteCost(OPERATION_ROWS, 0);
+
+    /** The operations of {@code txn}, without the data in their ranges. */
+    public static WriteCost of(TxnRequest txn) {
+        return new WriteCost(rows(txn), 0);
+    }
+
+    private static long rows(TxnRequest txn) {
+        return Math.max((long) OPERATION_ROWS * txn.getCompareCount(), Math.max(rows(txn.getSuccessList()), rows(txn.getFailureList())));
+    }
+
+    private static long rows(List<RequestOp> ops) {
+        long rows = 0;
+        for (RequestOp op : ops) {
+            RangeRequest range = op.getRequestRange();
+            rows += OPERATION_ROWS;
+            if (op.hasRequestTxn()) {
+                rows += rows(op.getRequestTxn());
+            } else if (!range.getRangeEnd().isEmpty()) {
+                rows += range.getRevision() > 0 ? LANE_ROWS : COUNT_ROWS; // An older revision may step over any number of changes.
+            }
+        }
+        return rows;
+    }
+
+    /** Reading and returning {@code count} key-values of {@code bytes} in total. */
+    public static WriteCost ofReturned(long count, long bytes) {
+        return ofScanned(count, bytes).plus(ofResponse(Allowance.bytes(count, bytes)));
+    }
+
+    /** Only the memory of a response. */
+    public static WriteCost ofResponse(long bytes) {
+        return new WriteCost(0, bytes);
+    }
+
+    static WriteCost ofScanned(long count, long bytes) {
+        return new WriteCost(count + bytes / ROW_BYTES, 0);
+    }
+
+    static WriteCost ofDeleted(long count) {
+        return new WriteCost(count * DELETION_ROWS, 0);
+    }
+
+    /** The sum of both costs. */
+    public WriteCost plus(WriteCost other) {
+        return new WriteCost(rows + other.rows, responseBytes + other.responseBytes);
+    }
+
+    /** Whether the write needs a turn for its response before it is proposed. */
+    public boolean hasLargeResponse() {
+        return responseBytes > SMALL_RESPONSE_BYTES_MAX;
+    }
+
+    /** The lane for the write, whose request has {@code requestBytes}. */
+    public Lane lane(long requestBytes) {
+        return requestBytes <= Lane.SMALL_BYTES_MAX && rows <= SMALL_ROWS_MAX ? Lane.SMALL_WRITES : Lane.LARGE_WRITES;
+    }
+
+    /** The write's part of its lane, which has {@code capacity}. */
+    public long amount(long requestBytes, long capacity) {
+        long laneRows = rows <= SMALL_ROWS_MAX ? OPERATIONS_IN_FLIGHT * OPERATION_ROWS : LANE_ROWS;
+        return Math.max(requestBytes, Math.ceilDiv(capacity * Math.clamp(rows, OPERATION_ROWS, laneRows), laneRows));
+    }
+}
