@@ -15,6 +15,8 @@ module io.jangada.network {
     requires io.netty.common;
     requires io.netty.transport.unix.common;
     requires java.naming;
+    // Has the times of TCP keep-alive for NIO.
+    requires jdk.net;
     requires org.jctools.core;
     // Optional: NIO stands in for epoll, and only an authority's name constraints need BouncyCastle.
     requires static io.netty.transport.classes.epoll;

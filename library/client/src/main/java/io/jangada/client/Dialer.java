@@ -4,6 +4,7 @@ package io.jangada.client;
 import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.TcpKeepAlive;
 import io.jangada.network.tls.TlsClient;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -94,10 +95,10 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long a
             Connection connection) {
         return new Bootstrap().group(threads.loop()).channel(NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .option(ChannelOption.SO_KEEPALIVE, true)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        TcpKeepAlive.enable(channel);
                         ChannelPipeline pipeline = channel.pipeline();
                         pipeline.addLast(new IdleStateHandler(
                                 attemptTimeoutNanos / Connection.SILENT_CHECKS_MAX, 0, 0,

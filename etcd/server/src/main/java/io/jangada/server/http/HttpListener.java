@@ -1,12 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.network.internal.TcpKeepAlive;
 import io.jangada.network.tls.TlsContexts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import java.io.IOException;
@@ -49,10 +49,7 @@ public final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (limit.admit(channel)) {
-                            /* Finds clients that have vanished, which would otherwise count as connections for ever. Unix sockets do not
-                             * have this option. */
-                            var unusedResult = channel.config()
-                                    .setOption(ChannelOption.SO_KEEPALIVE, true);
+                            TcpKeepAlive.enable(channel);
                             channel.pipeline().addLast(connections);
                         }
                     }

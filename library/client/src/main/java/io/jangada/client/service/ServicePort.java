@@ -5,6 +5,7 @@ import io.jangada.client.internal.FairLimit;
 import io.jangada.client.internal.Frames;
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
+import io.jangada.network.internal.TcpKeepAlive;
 import io.jangada.network.tls.TlsContexts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -44,7 +45,6 @@ final class ServicePort extends ChannelInitializer<Channel> {
     HostPort listen(HostPort address) throws ListenException {
         ChannelFuture bound = new ServerBootstrap().group(parts.threads().loop())
                 .channel(NioServerSocketChannel.class).option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.AUTO_READ, false).childHandler(this)
                 .bind(new InetSocketAddress(address.host(), address.port())).awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -64,6 +64,7 @@ final class ServicePort extends ChannelInitializer<Channel> {
             channel.close();
             return;
         }
+        TcpKeepAlive.enable(channel);
         connectionCount++;
         channel.closeFuture().addListener(ignored -> connectionCount--);
         TlsContexts contexts = tls;

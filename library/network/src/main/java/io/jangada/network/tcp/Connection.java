@@ -2,6 +2,7 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.internal.SocketFailure;
+import io.jangada.network.internal.TcpKeepAlive;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -157,6 +158,11 @@ final class Connection extends ByteToMessageDecoder {
 
     Channel channel() {
         return channel;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        TcpKeepAlive.enable(channel);
     }
 
     @Override

@@ -51,8 +51,7 @@ record SocketTypes(boolean isEpoll) {
                 WATERMARKS);
         if (address instanceof InetSocketAddress) {
             return bootstrap.channel(isEpoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                    .option(ChannelOption.TCP_NODELAY, true)
-                    .option(ChannelOption.SO_KEEPALIVE, true);
+                    .option(ChannelOption.TCP_NODELAY, true);
         }
         return bootstrap.channel(
                 isEpoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
@@ -68,8 +67,7 @@ record SocketTypes(boolean isEpoll) {
                             ? EpollServerSocketChannel.class
                             : NioServerSocketChannel.class)
                     .option(ChannelOption.SO_REUSEADDR, true)
-                    .childOption(ChannelOption.TCP_NODELAY, true)
-                    .childOption(ChannelOption.SO_KEEPALIVE, true);
+                    .childOption(ChannelOption.TCP_NODELAY, true);
         }
         return bootstrap.channel(isEpoll
                 ? EpollServerDomainSocketChannel.class
