@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.network.internal.ChannelTimers;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -43,7 +44,7 @@ final class BoundedBody extends HttpObjectAggregator {
                 var ignored = channel.shutdownOutput();
             }
         });
-        var ignored = context.executor().schedule(() -> {
+        ChannelTimers.schedule(context.channel(), () -> {
             var unusedEnd = context.close();
         }, LINGER_SECONDS, TimeUnit.SECONDS);
     }

@@ -52,7 +52,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
     private static final int METADATA_BYTES_MAX = 16 << 20;
     /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
-    private static final long OPENING_SECONDS_MAX = 120;
+    static final long OPENING_SECONDS_MAX = 120;
 
     private final @Nullable HttpPipeline http;
     /** Puts TLS in front of the handler of the protocol. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.network.internal.ChannelTimers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -97,7 +98,7 @@ final class Pings extends IdleStateHandler {
         ofCodec.flush();
         long readsBefore = reads;
         if (times.timeout.isPositive()) {
-            var unusedTimer = context.executor().schedule(() -> {
+            ChannelTimers.schedule(context.channel(), () -> {
                 if (reads == readsBefore) {
                     var ignored = context.close();
                 }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.network.internal.ChannelTimers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -46,11 +47,7 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
 
     private void later(ChannelHandlerContext context, Runnable action) {
         if (timeout.isPositive()) {
-            var ignored = context.executor().schedule(() -> {
-                if (!context.isRemoved()) {
-                    action.run();
-                }
-            }, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            ChannelTimers.schedule(context.channel(), action, timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.server.http;
 
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
@@ -14,6 +15,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,6 +119,15 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         FirstByte(ChannelHandlerContext opening, TlsContexts.Contexts now) {
             this.opening = opening;
             this.now = now;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            ChannelTimers.schedule(context.channel(), () -> {
+                if (!context.isRemoved()) {
+                    var ignored = context.close();
+                }
+            }, ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS);
         }
 
         @Override

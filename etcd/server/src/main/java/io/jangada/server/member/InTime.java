@@ -4,18 +4,19 @@ package io.jangada.server.member;
 import com.google.protobuf.MessageLite;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.error.EtcdError;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a request that may be proposed several times. Each attempt may take the whole request timeout, but the client must not wait
  * longer than that in total. So the first result counts, or the timeout. Thread-safe.
  */
 final class InTime implements LocalMember.Answer {
-    private final LocalMember.Answer answer;
-    private final AtomicBoolean answered = new AtomicBoolean();
+    /** Null after the result: the timer cannot be cancelled, and must not keep the call in memory. */
+    private final AtomicReference<LocalMember.@Nullable Answer> waiting;
 
     private InTime(LocalMember.Answer answer) {
-        this.answer = answer;
+        this.waiting = new AtomicReference<>(answer);
     }
 
     /**
@@ -33,14 +34,14 @@ final class InTime implements LocalMember.Answer {
 
     @Override
     public void done(MessageLite response, long revision) {
-        if (answered.compareAndSet(false, true)) {
+        if (waiting.getAndSet(null) instanceof LocalMember.Answer answer) {
             answer.done(response, revision);
         }
     }
 
     @Override
     public void failed(EtcdError error) {
-        if (answered.compareAndSet(false, true)) {
+        if (waiting.getAndSet(null) instanceof LocalMember.Answer answer) {
             answer.failed(error);
         }
     }

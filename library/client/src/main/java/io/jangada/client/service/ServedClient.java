@@ -10,6 +10,7 @@ import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -19,7 +20,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +58,11 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        Future<?> timer = context.executor().schedule(() -> {
+        ChannelTimers.schedule(channel, () -> {
             if (state == State.NEW) {
                 channel.close();
             }
         }, HELLO_SECONDS_MAX, TimeUnit.SECONDS);
-        channel.closeFuture().addListener(ignored -> timer.cancel(false));
     }
 
     @Override
@@ -179,7 +178,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private void scheduleSignal() {
         if (state == State.ACCEPTED && !isSignalScheduled && channel.isActive()) {
             isSignalScheduled = true;
-            channel.eventLoop().schedule(this::signal, ClientMessage.Working.INTERVAL_MILLIS,
+            ChannelTimers.schedule(channel, this::signal, ClientMessage.Working.INTERVAL_MILLIS,
                     TimeUnit.MILLISECONDS);
         }
     }

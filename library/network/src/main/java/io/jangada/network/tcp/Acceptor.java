@@ -4,6 +4,7 @@ package io.jangada.network.tcp;
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
 import io.jangada.network.NetworkListener;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.internal.LoggedReasons;
 import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.internal.SocketFailure;
@@ -157,7 +158,7 @@ final class Acceptor {
         channel.pipeline().addLast(new HttpSniffer(() -> serveHttp(connection)), connection);
         encryption.accepted(connection);
         int millis = limits.times().handshakeMillis();
-        var ignored = channel.eventLoop().schedule(() -> {
+        ChannelTimers.schedule(channel, () -> {
             if (!handshake.done) {
                 connection.close("no handshake within " + millis + " ms");
             }

@@ -2,6 +2,7 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.internal.SocketFailure;
 import io.jangada.raft.model.Bytes;
@@ -255,7 +256,7 @@ final class Dialer {
             encryption.dialed(current, dialing.peer,
                     () -> current.send(FrameKind.HELLO, NO_GROUP, dialing.hello.encoded()));
             int millis = dialing.attempt.patience().handshakeMillis();
-            var ignored = dialing.loop.schedule(() -> {
+            ChannelTimers.schedule(current.channel(), () -> {
                 if (!dialing.done && !closed) {
                     isUnderWay = false;
                     dialing.attempt.hung();

@@ -4,6 +4,7 @@ package io.jangada.network.tcp;
 import io.jangada.network.NetworkListener;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import io.netty.channel.EventLoop;
@@ -126,7 +127,7 @@ final class SnapshotReceive implements Conversation {
      * it.
      */
     private void signLife(int times) {
-        var ignored = loop.schedule(() -> {
+        ChannelTimers.schedule(connection.channel(), () -> {
             if (!over && times > 0) {
                 acknowledge(totalBytes);
                 signLife(times - 1);

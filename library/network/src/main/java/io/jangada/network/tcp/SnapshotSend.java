@@ -5,10 +5,12 @@ import io.jangada.network.HostPort;
 import io.jangada.network.PeerAddress;
 import io.jangada.network.SnapshotSource;
 import io.jangada.network.codec.MessageCodec;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.raft.model.Message;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -203,7 +205,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
             return;
         }
         pausing = true;
-        var ignored = loop.schedule(() -> {
+        ChannelTimers.schedule(Objects.requireNonNull(connection).channel(), () -> {
             pausing = false;
             if (!finished) {
                 read(position, size);

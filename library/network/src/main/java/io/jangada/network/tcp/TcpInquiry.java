@@ -3,6 +3,7 @@ package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.internal.SocketFailure;
 import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
@@ -88,7 +89,7 @@ public final class TcpInquiry {
         new Encryption(options).dialed(connection, address, () -> connection
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
-        var ignored = connection.loop().schedule(
+        ChannelTimers.schedule(connection.channel(), 
                 () -> connection.close("no answer within " + millis + " ms"), millis,
                 TimeUnit.MILLISECONDS);
     }
