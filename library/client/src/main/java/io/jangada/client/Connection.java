@@ -5,6 +5,7 @@ import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.Outcome;
+import io.jangada.network.internal.SocketFailure;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     /** Silence is counted in checks, not in time, so that a pause of this process does not look like a silent host. */
     static final int SILENT_CHECKS_MAX = 4;
+    private static final System.Logger LOGGER = System.getLogger(Connection.class.getName());
 
     private final Host host;
     private final long clusterId;
@@ -148,6 +150,9 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (SocketFailure.isUnexpected(cause)) {
+            LOGGER.log(System.Logger.Level.WARNING, "the connection to a host failed unexpectedly: to=" + context.channel().remoteAddress(), cause);
+        }
         fail(cause);
     }
 

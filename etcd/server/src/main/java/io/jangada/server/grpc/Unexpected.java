@@ -20,7 +20,7 @@ final class Unexpected {
         return () -> {
             try {
                 work.run();
-            } catch (RuntimeException unexpected) {
+            } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
                 LOGGER.warn("request failed unexpectedly", unexpected);
                 answerInternal(out);
             }

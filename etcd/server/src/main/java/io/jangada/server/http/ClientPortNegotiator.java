@@ -11,6 +11,7 @@ import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.LongAnswerWriter;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -211,10 +212,9 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                     TimeUnit.SECONDS);
         }
 
-        /* A client that disconnects early is not worth a line in the log. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            close(context);
+            ConnectionErrors.close(context, cause);
         }
 
         private static void close(ChannelHandlerContext context) {
@@ -246,8 +246,12 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 close(context);
             } else if (waiting == null) {
                 waiting = () -> context.executor().execute(() -> {
-                    if (!context.isRemoved()) {
-                        speakGrpc(context);
+                    try {
+                        if (!context.isRemoved()) {
+                            speakGrpc(context);
+                        }
+                    } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
+                        ConnectionErrors.close(context, unexpected);
                     }
                 });
                 services.whenOpen(waiting);

@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.grpc.Status;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -147,6 +148,6 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame>
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var ignored = context.close();
+        ConnectionErrors.close(context, cause);
     }
 }

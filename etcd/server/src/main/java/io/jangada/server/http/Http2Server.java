@@ -5,23 +5,12 @@ import io.jangada.server.config.ClientLimits;
 import io.jangada.server.internal.transport.Http2Calls;
 import io.jangada.server.internal.transport.Services;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.http2.DefaultHttp2Connection;
-import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
-import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
-import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets up the HTTP/2 connections of one port: Netty's codec with its limits, and the listeners for calls and for other requests. Immutable.
@@ -36,7 +25,6 @@ import org.slf4j.LoggerFactory;
 record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration stallTimeout,
         @Nullable Calls grpc, @Nullable HttpPipeline http) {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Http2Server.class);
     /** It reopens as soon as the bytes have arrived, so that a stream that waits holds up no other. */
     private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
@@ -45,11 +33,11 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
 
     /** Adds the handlers at the end of {@code pipeline}, before the connection's first bytes have reached it. */
     void addTo(ChannelPipeline pipeline) {
-        Http2ConnectionHandler codec = codec();
+        Http2ConnectionHandler codec = Http2Codec.of(new Http2Settings().maxConcurrentStreams(streamsMax)
+.maxHeaderListSize(headerBytesMax).initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES), resetsMax);
         CountedWindows windows = CountedWindows.of(codec.encoder());
         JoinedWrites writes = new JoinedWrites();
-        pipeline.addLast(new StalledClients(windows, stallTimeout), writes, codec,
-                new CloseOnError());
+        pipeline.addLast(new StalledClients(windows, stallTimeout), writes, codec);
         ChannelHandlerContext context = pipeline.context(codec);
         if (grpc != null) {
             Http2Calls.addTo(context, grpc.services, grpc.messageBytesMax, windows::watch);
@@ -68,32 +56,5 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
             throw new IllegalStateException("the window of a new connection", impossible);
         }
         context.flush();
-    }
-
-    private Http2ConnectionHandler codec() {
-        Http2Connection connection = new DefaultHttp2Connection(true);
-        var inTurn = new UniformStreamByteDistributor(connection);
-        inTurn.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
-        connection.remote()
-                .flowController(new DefaultHttp2RemoteFlowController(connection, inTurn));
-        connection.local().flowController(new DefaultHttp2LocalFlowController(connection,
-                DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
-        return new Http2ConnectionHandlerBuilder().connection(connection)
-                .frameListener(new Http2FrameAdapter())
-                .initialSettings(new Http2Settings().maxConcurrentStreams(streamsMax)
-                        .maxHeaderListSize(headerBytesMax)
-                        .initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES))
-                .decoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
-                .encoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS)
-                .flushPreface(false).gracefulShutdownTimeoutMillis(0).build();
-    }
-
-    /** Netty would log each broken connection with a stack trace. */
-    private static final class CloseOnError extends ChannelInboundHandlerAdapter {
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOGGER.debug("connection failed from={}", context.channel().remoteAddress(), cause);
-            var ignored = context.pipeline().firstContext().close();
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -102,10 +103,9 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /* The failure of the handshake is already logged. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var ignored = context.close();
+        ConnectionErrors.close(context, cause);
     }
 
     /** Waits for the first byte, and then gives way to TLS or to the protocol itself. It passes on the bytes that it has read. */

@@ -11,6 +11,7 @@ import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.internal.ChannelTimers;
+import io.jangada.network.internal.SocketFailure;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -201,6 +202,9 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (SocketFailure.isUnexpected(cause)) {
+            parts.warnings().warn("the connection of a client failed unexpectedly", "from=" + channel.remoteAddress(), cause);
+        }
         if (TlsFailure.isTls(cause)) {
             warn(TlsFailure.reason(cause));
         } else if (cause instanceof DecoderException) {

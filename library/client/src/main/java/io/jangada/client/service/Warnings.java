@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Logs each kind of trouble at most once in ten seconds, because clients repeat their mistakes. Belongs to the service's loop. */
 final class Warnings {
@@ -16,11 +17,16 @@ final class Warnings {
 
     /** Logs {@code kind}, which must be a constant, with its details. */
     void warn(String kind, String details) {
+        warn(kind, details, null);
+    }
+
+    /** Also logs the stack trace of {@code cause}. */
+    void warn(String kind, String details, @Nullable Throwable cause) {
         long nowNanos = System.nanoTime();
         Long last = loggedNanos.get(kind);
         if (last == null || nowNanos - last >= PAUSE_NANOS) {
             loggedNanos.put(kind, nowNanos);
-            LOGGER.log(Level.WARNING, kind + ": " + details);
+            LOGGER.log(Level.WARNING, kind + ": " + details, cause);
         }
     }
 }

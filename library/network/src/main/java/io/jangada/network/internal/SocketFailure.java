@@ -1,7 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.internal;
 
+import io.netty.handler.codec.CodecException;
+import io.netty.handler.timeout.TimeoutException;
 import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
@@ -14,6 +17,21 @@ public final class SocketFailure {
             .compile("^[\\w:]+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
 
     private SocketFailure() {}
+
+    /** Whether {@code failure} shows a bug, a missing class or a lack of memory, and not a fault of the network or of the other end. */
+    public static boolean isUnexpected(Throwable failure) {
+        boolean isIo = false;
+        Throwable first = failure;
+        for (Throwable next = failure; next != null; next = next.getCause()) {
+            if (next instanceof Error) {
+                return true;
+            }
+            isIo |= next instanceof IOException;
+            first = next;
+        }
+        return !isIo && first instanceof RuntimeException && !(first instanceof CodecException)
+                && !(first instanceof TimeoutException);
+    }
 
     /**
      * The system's reason. Netty wraps it in exceptions that say less, and its native transport gives some errors only a type (Netty:

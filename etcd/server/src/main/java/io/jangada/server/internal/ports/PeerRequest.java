@@ -5,6 +5,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Members;
 import io.jangada.server.config.Versions;
 import io.jangada.server.internal.Listings;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.member.LocalMember;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -165,6 +166,6 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         if (!(cause instanceof IOException)) {
             refused.accept("an HTTP request has failed: " + cause.getClass().getSimpleName());
         }
-        var ignored = context.close();
+        ConnectionErrors.close(context, cause);
     }
 }

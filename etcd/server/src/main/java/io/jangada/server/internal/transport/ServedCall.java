@@ -140,7 +140,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
             passRequests();
         } catch (StatusException refused) {
             fail(refused.getStatus());
-        } catch (RuntimeException unexpected) {
+        } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn("request failed unexpectedly", unexpected);
             fail(Status.UNKNOWN.withDescription("request failed unexpectedly"));
         } finally {
@@ -200,7 +200,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         tracer.streamClosed(status);
         try (lifetime) {
             context.run(lastEvent);
-        } catch (RuntimeException unexpected) {
+        } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn("request failed unexpectedly", unexpected);
         }
     }
