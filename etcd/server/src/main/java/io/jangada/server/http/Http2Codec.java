@@ -54,6 +54,7 @@ final class Http2Codec extends Http2ConnectionHandler {
             connection(newConnection());
             frameListener(new Http2FrameAdapter());
             initialSettings(settings);
+            validateHeaders(false); // See HeaderRules.
             gracefulShutdownTimeoutMillis(0);
             decoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS);
             limitOwnResets(resetsMax);

@@ -48,6 +48,7 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         if (http != null) {
             Http2Requests.addTo(codec, windows, http);
         }
+        HeaderRules.addTo(codec);
         StreamLimit.addTo(codec, streamsMax);
         try {
             codec.decoder().flowController().incrementWindowSize(
