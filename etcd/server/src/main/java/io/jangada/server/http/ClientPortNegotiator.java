@@ -23,6 +23,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpScheme;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -54,6 +55,8 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     private static final int METADATA_BYTES_MAX = 16 << 20;
     /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
     static final long OPENING_SECONDS_MAX = 120;
+    /** The default of {@code --grpc-keepalive-min-time}. */
+    private static final Duration PING_GAP_DEFAULT = Duration.ofSeconds(5);
 
     private final @Nullable HttpPipeline http;
     /** Puts TLS in front of the handler of the protocol. */
@@ -132,18 +135,27 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     public HttpListener listen(EventLoopGroup loops, Class<? extends ServerChannel> type,
             SocketAddress address, ServerConfig config, ServerStreamTracer.Factory tracers)
             throws IOException {
-        var calls = new Http2Server.Calls(new Services(services, tracers),
-                config.maxRequestBytes() + OVERHEAD_BYTES, headers,
-                new Pings.Times(config.grpcKeepaliveMinTime(), config.grpcKeepaliveInterval(),
-                        config.grpcKeepaliveTimeout()));
-        var server = new Http2Server(streamsMax, METADATA_BYTES_MAX,
-                config.limits().streamResetsMax(), stallTimeout, calls, http);
+        var served = new Services(services, tracers);
         return HttpListener.bind(loops, type, address, limit, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(opening(context -> server.addTo(context.pipeline())));
+                channel.pipeline().addLast(opening(context -> server(context.channel(), served, config).addTo(context.pipeline())));
             }
         });
+    }
+
+    private Http2Server server(Channel channel, Services served, ServerConfig config) {
+        var pings = new Pings.Times(pingGapMin(channel, config.grpcKeepaliveMinTime()), config.grpcKeepaliveInterval(),
+                config.grpcKeepaliveTimeout());
+        return new Http2Server(streamsMax, METADATA_BYTES_MAX, config.limits().streamResetsMax(), stallTimeout,
+                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, headers, pings), http);
+    }
+
+    /* If a TLS port also serves HTTP, etcd uses Go's HTTP server, which allows any ping (etcd: embed/serve.go). Clients rely on that, so
+     * such a port enforces only a time that the operator has chosen. */
+    private Duration pingGapMin(Channel channel, Duration configured) {
+        boolean etcdAllowsAny = http != null && channel.pipeline().get(SslHandler.class) != null;
+        return etcdAllowsAny && configured.equals(PING_GAP_DEFAULT) ? Duration.ZERO : configured;
     }
 
     private ChannelHandler opening(Consumer<ChannelHandlerContext> addHttp2) {
