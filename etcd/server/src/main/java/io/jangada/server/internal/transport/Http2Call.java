@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
     private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
+    /** A shorter message fits into one packet anyway. */
+    private static final int GZIP_BYTES_MIN = 1 << 10;
 
     private final Http2Calls connection;
     private final Frames frames;
@@ -62,6 +65,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         this.requests = new RequestFlow<>(this, frames, stream,
                 new RequestBytes(connection.messageBytesMax(), request.isGzip()));
         this.acceptsGzip = request.acceptsGzip();
+        this.isGzip = request.isGzip(); // grpc-go answers with the compression of the request.
     }
 
     /** Takes the data of a frame. */
@@ -115,15 +119,15 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
 
     /** Null if there is no memory for the message. The call then fails, and sends no later message. */
     private @Nullable Encoded encode(B message) {
-        Turn turn = ticket()
-                .sending(message instanceof MessageLite sized ? sized.getSerializedSize() : 0);
+        int bytes = message instanceof MessageLite sized ? sized.getSerializedSize() : 0;
+        Turn turn = ticket().sending(bytes);
         if (ticket().isClosed()) {
             return null;
         }
         ByteBuf encoded;
         try {
             encoded = Messages.encode(getMethodDescriptor().getResponseMarshaller(), message,
-                    isGzip && compresses, frames.allocator());
+                    isGzip && compresses && isWorthCompressing(bytes), frames.allocator());
         } catch (OutOfMemoryError noDirectMemory) {
             reset(); // Otherwise the client would wait for ever, or miss this message.
             LOGGER.warn("a response is dropped reason=\"{}\"", noDirectMemory.getMessage());
@@ -132,6 +136,11 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         tracer().outboundMessage(sent++);
         tracer().outboundWireSize(encoded.readableBytes() - Messages.PREFIX_BYTES);
         return new Encoded(encoded, turn);
+    }
+
+    /* Each message has its own flag. A large one takes milliseconds, which only a reader thread can spare: all clients share the loops. */
+    private boolean isWorthCompressing(int bytes) {
+        return bytes >= GZIP_BYTES_MIN && (bytes <= Lane.SMALL_BYTES_MAX || (isRead() && !frames.loop().inEventLoop()));
     }
 
     /** Runs {@code writing} on the loop, which releases {@code data}. If the call is over by then, this only releases them. */

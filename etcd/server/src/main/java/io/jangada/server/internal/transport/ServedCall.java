@@ -167,8 +167,13 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         MethodDescriptor<A, B> called = getMethodDescriptor();
         boolean hasBegun = called.getType().clientSendsOneMessage() ? isHalfClosed : received > 0;
         boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite()
-                && !READS.contains(called.getFullMethodName());
+                && !isRead();
         return (mayHaveWritten ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).status();
+    }
+
+    /** Whether the method only reads the store. Any thread. */
+    final boolean isRead() {
+        return READS.contains(getMethodDescriptor().getFullMethodName());
     }
 
     /** Ends the call for both sides. */
