@@ -22,6 +22,8 @@ final class CountedWindows extends ForwardingFlow {
     private final Set<Http2Stream> extended = new HashSet<>();
     /** The answers that waited at the last check, with the rest of their window. */
     private Map<Http2Stream, Integer> waited = Map.of();
+    /** The rest of the connection's window at the last check. */
+    private int connectionWindowBytes;
 
     private CountedWindows(Http2ConnectionEncoder encoder) {
         super(encoder);
@@ -44,13 +46,15 @@ final class CountedWindows extends ForwardingFlow {
 
     /**
      * The answers that have waited since the last call without progress: the client has not extended the window, and has not used the rest
-     * of it either.
+     * of it either. A stream with an open window only waits for its turn, as long as the client reads other streams.
      */
     List<Http2Stream> stalled() {
         Map<Http2Stream, Integer> waiting = new HashMap<>();
         watched.stream().filter(this::hasFlowControlled)
                 .forEach(stream -> waiting.put(stream, windowSize(stream)));
-        boolean hasConnectionMoved = extended.contains(encoder().connection().connectionStream());
+        Http2Stream connection = encoder().connection().connectionStream();
+        boolean hasConnectionMoved = extended.contains(connection) || windowSize(connection) != connectionWindowBytes;
+        connectionWindowBytes = windowSize(connection);
         List<Http2Stream> stalled = waiting.entrySet().stream()
                 .filter(now -> now.getValue().equals(waited.get(now.getKey())))
                 .map(Map.Entry::getKey)

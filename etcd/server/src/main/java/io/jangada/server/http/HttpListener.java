@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.jangada.network.internal.TcpKeepAlive;
+import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tls.TlsContexts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -9,11 +10,18 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.SocketAddress;
 
 /** An open port. Thread-safe. */
 public final class HttpListener implements AutoCloseable {
+    /**
+     * Linux would queue megabytes for a slow client. Short responses would wait behind them, and the member would see no progress until much
+     * of the queue is gone. Bytes in flight do not count, so a distant client keeps its speed.
+     */
+    private static final int UNSENT_BYTES_MAX = 128 << 10;
+
     private final Channel channel;
 
     private HttpListener(Channel channel) {
@@ -49,7 +57,7 @@ public final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (limit.admit(channel)) {
-                            TcpKeepAlive.enable(channel);
+                            configure(channel);
                             channel.pipeline().addLast(connections);
                         }
                     }
@@ -58,6 +66,13 @@ public final class HttpListener implements AutoCloseable {
             throw new IOException("address in use or not available", bound.cause());
         }
         return new HttpListener(bound.channel());
+    }
+
+    private static void configure(Channel connection) {
+        TcpKeepAlive.enable(connection);
+        if (NettyLoops.usesEpoll() && connection instanceof EpollSocketChannel socket) {
+            socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
+        }
     }
 
     /** The address with the port number that was bound. */
