@@ -87,6 +87,8 @@ public final class TlsContexts {
     private final List<Path> files;
     private final Executor blocking;
     private final Executor named;
+    /** Computes the other handshakes of accepted connections, on at most half of the cores. */
+    private final Executor computing;
     private final InstantSource clock;
     private final AtomicLong lookedMillis;
     private FileStamps stamps;
@@ -102,6 +104,7 @@ public final class TlsContexts {
         this.tls = tls;
         this.blocking = blocking;
         this.named = new AtMost(NAMED_HANDSHAKES_MAX, blocking);
+        this.computing = new AtMost(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2), blocking);
         this.clock = clock;
         this.files = files(tls);
         this.lookedMillis = new AtomicLong(clock.millis());
@@ -112,7 +115,7 @@ public final class TlsContexts {
     /**
      * Reads the files. Blocks.
      *
-     * @param blocking reads the files again; only while a handshake waits
+     * @param blocking reads the files again, and computes the handshakes of accepted connections
      * @param clock tells when to check the files again, and whether a certificate has expired
      * @throws TlsFileException if a file is missing, unreadable or invalid, or the key does not
      *     belong to the certificate
@@ -163,18 +166,18 @@ public final class TlsContexts {
     }
 
     /**
-     * Creates the TLS handler for an accepted connection, on the connection's loop. If the source
-     * address must be checked, a thread that may block does that.
+     * Creates the TLS handler for an accepted connection, on the connection's loop. A thread that
+     * may block computes the handshake, and checks the source address if it must.
      */
     public SslHandler accept(Contexts now, Channel channel) {
         boolean isNamed = tls.options()
                 .sourceAddress() == TlsOptions.SourceAddress.NAMED;
         if (isNamed && channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress() != null) {
-            return now.acceptor().newHandler(channel.alloc(), from.getAddress().getHostAddress(),
-                    from.getPort(), named);
+            return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc(),
+ from.getAddress().getHostAddress(), from.getPort()), channel, named);
         }
-        return now.acceptor().newHandler(channel.alloc());
+        return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc()), channel, computing);
     }
 
     private boolean isTimeToLook() {

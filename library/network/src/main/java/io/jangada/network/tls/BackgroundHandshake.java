@@ -1,0 +1,89 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.network.tls;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * The TLS handler of an accepted connection. Another thread computes the handshake, which takes milliseconds. So a storm of new connections
+ * does not hold up the established ones. Meanwhile this handler reads nothing, since Netty would buffer it without a limit. Belongs to the
+ * connection's loop.
+ */
+final class BackgroundHandshake extends SslHandler {
+    private final Steps steps;
+
+    private BackgroundHandshake(SSLEngine engine, Steps steps) {
+        super(engine, steps);
+        this.steps = steps;
+    }
+
+    /** A handler for {@code channel}, whose handshake runs on {@code threads}. */
+    static SslHandler of(SSLEngine engine, Channel channel, Executor threads) {
+        Steps steps = new Steps(channel, threads);
+        SslHandler handler = new BackgroundHandshake(engine, steps);
+        handler.handshakeFuture().addListener(done -> steps.end());
+        return handler;
+    }
+
+    /* During a handshake, the superclass asks for more bytes here, whatever the channel's setting. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        if (steps.isOver || steps.openCount == 0) {
+            super.channelReadComplete(context);
+        }
+    }
+
+    private static final class Steps implements Executor {
+        private final Channel channel;
+        private final Executor threads;
+        private int openCount;
+        private boolean hasPaused;
+        private boolean isOver;
+
+        Steps(Channel channel, Executor threads) {
+            this.channel = channel;
+            this.threads = threads;
+        }
+
+        @Override
+        public void execute(Runnable step) {
+            openCount++;
+            if (!isOver && channel.config().isAutoRead()) {
+                hasPaused = true;
+                channel.config().setAutoRead(false);
+            }
+            try {
+                threads.execute(() -> run(step));
+            } catch (RejectedExecutionException stopping) {
+                run(step);
+            }
+        }
+
+        private void run(Runnable step) {
+            if (!channel.isOpen()) {
+                return;
+            }
+            try {
+                step.run();
+                channel.eventLoop().execute(() -> {
+                    if (--openCount == 0 && !isOver) {
+                        channel.read();
+                    }
+                });
+            } catch (RejectedExecutionException stopped) {
+                // The loop has closed its connections.
+            }
+        }
+
+        void end() {
+            isOver = true;
+            if (hasPaused) {
+                channel.config().setAutoRead(true);
+            }
+        }
+    }
+}
