@@ -68,11 +68,14 @@ public final class ConnectionLimit {
      * instead, they would look cancelled, and etcd's client would end its watchers.
      */
     public void cutOff() {
-        for (Channel connection : open) {
-            ChannelHandlerContext first = connection.pipeline().firstContext();
-            if (first != null) {
-                var ignored = first.close(); // From here, no handler can delay the close until its streams end.
-            }
+        open.forEach(connection -> connection.eventLoop().execute(() -> close(connection)));
+    }
+
+    private static void close(Channel connection) {
+        connection.flush(); // The last responses may still wait for their shared flush.
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first != null) {
+            var ignored = first.close(); // From here, no handler can delay the close until its streams end.
         }
     }
 }

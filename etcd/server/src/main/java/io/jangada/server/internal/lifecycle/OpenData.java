@@ -89,13 +89,13 @@ final class OpenData {
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
         FirstStart first = new FirstStart(config,
                 new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, shared.threads().peerRuntime()));
-        DataDirectory data = shared.teardown().own(DataDirectory.open(config.dataDir(), first));
+        DataDirectory data = shared.teardown().ownData(DataDirectory.open(config.dataDir(), first));
         ForcedCluster.resume(config, data);
         return data;
     }
 
     private MvccStore openState() throws StartException, IOException {
-        MvccStore state = shared.teardown().own(repair.open(corrupt -> {
+        MvccStore state = shared.teardown().ownData(repair.open(corrupt -> {
             RocksBackend database = RocksBackend.open(directory.resolve("db"), limits(config),
                     corrupt, room, Applier::check);
             shared.teardown().waitFor(database);

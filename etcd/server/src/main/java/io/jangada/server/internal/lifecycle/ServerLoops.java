@@ -7,18 +7,22 @@ import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.ThreadEventLoops;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The host's event loops. The server also needs the apply loop, for compactions. Thread-safe. */
 final class ServerLoops implements EventLoops, AutoCloseable {
     private final ThreadEventLoops threads = new ThreadEventLoops();
     private final Map<String, EventLoop> byName = new ConcurrentHashMap<>();
+    private final Map<EventLoop, Thread> running = new ConcurrentHashMap<>();
 
     @Override
     public EventLoop loop(String name, Consumer<Throwable> failed) {
         EventLoop loop = threads.loop(name, failed);
+        running.put(loop, CompletableFuture.supplyAsync(Thread::currentThread, loop::execute).join());
         byName.put(name, loop);
         return loop;
     }
@@ -37,6 +41,16 @@ final class ServerLoops implements EventLoops, AutoCloseable {
     @Override
     public Clock clock() {
         return threads.clock();
+    }
+
+    /** Closes all loops, and waits until they have run their last tasks, or until {@code deadlineNanos}. */
+    void stop(long deadlineNanos) throws InterruptedException {
+        running.keySet().forEach(EventLoop::close);
+        for (Thread thread : running.values()) {
+            if (!thread.equals(Thread.currentThread())) {
+                TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - clock().nanos());
+            }
+        }
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -90,6 +92,29 @@ final class ServerThreads implements AutoCloseable {
     TcpRuntime peerRuntime() {
         return new TcpRuntime(peerLoop, background(), new SplittableRandom(),
                 InstantSource.system());
+    }
+
+    /**
+     * Lets the threads finish their tasks, for at most {@code max}. Close the connections first, so that no new work arrives. Netty's loops
+     * stay until {@link #close}, since the other threads hand their results to them.
+     */
+    void finish(Duration max) throws InterruptedException {
+        long deadlineNanos = clock().nanos() + max.toNanos();
+        drainClientLoops(deadlineNanos);
+        loops.stop(deadlineNanos);
+        for (ThreadPoolExecutor pool : List.of(readers, shortReaders)) {
+            pool.shutdown();
+            boolean ignored = pool.awaitTermination(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+        }
+        drainClientLoops(deadlineNanos);
+    }
+
+    private void drainClientLoops(long deadlineNanos) throws InterruptedException {
+        for (EventExecutor loop : clientLoops) {
+            if (!loop.inEventLoop()) {
+                boolean ignored = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+            }
+        }
     }
 
     @Override

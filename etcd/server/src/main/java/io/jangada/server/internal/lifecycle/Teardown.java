@@ -11,13 +11,16 @@ import org.slf4j.Logger;
 
 /**
  * Closes what a start has opened, however far it came. First the member accepts no more clients. Then its parts close, the last one first.
- * Then its threads end. Thread-safe: one lock, held while it closes.
+ * Then its threads end. The data closes last, since any of them may read it. Thread-safe: one lock, held while it closes.
  */
 final class Teardown {
     private static final Logger LOGGER = Loggers.SERVER;
+    /** A read that takes longer has its view already, and that keeps the database open. */
+    private static final Duration LAST_TASKS_MAX = Duration.ofSeconds(2);
 
     private final ServerThreads threads;
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<AutoCloseable> data = new ArrayList<>();
     private boolean closed;
     /* The starting thread writes these two; the stopping thread reads them. */
     private volatile Runnable firstStep = () -> {};
@@ -33,7 +36,16 @@ final class Teardown {
      * @throws IllegalStateException if the member has stopped meanwhile; the start must then end, and call {@link #run} again
      */
     synchronized <T extends AutoCloseable> T own(T part) {
-        opened.add(part);
+        return add(opened, part);
+    }
+
+    /** Like {@link #own}, for a part that must stay open until the member's threads have ended. */
+    synchronized <T extends AutoCloseable> T ownData(T part) {
+        return add(data, part);
+    }
+
+    private <T extends AutoCloseable> T add(List<AutoCloseable> parts, T part) {
+        parts.add(part);
         if (closed) {
             throw new IllegalStateException("the member failed while it was starting");
         }
@@ -70,23 +82,30 @@ final class Teardown {
 
     private synchronized void closeParts() {
         if (closed) {
-            closeOwned(); // The starting thread may have opened more parts in the meantime.
+            close(opened); // The starting thread may have opened more parts in the meantime.
+            close(data);
             return;
         }
         closed = true;
         firstStep.run();
-        closeOwned();
+        close(opened);
+        try {
+            threads.finish(LAST_TASKS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         threads.close();
+        close(data);
     }
 
-    private void closeOwned() {
-        for (AutoCloseable one : opened.reversed()) {
+    private static void close(List<AutoCloseable> parts) {
+        for (AutoCloseable one : parts.reversed()) {
             try {
                 one.close();
             } catch (Exception failed) {
                 LOGGER.warn("closing failed", failed);
             }
         }
-        opened.clear();
+        parts.clear();
     }
 }
