@@ -51,8 +51,8 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
 
     /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
     private static final int OVERHEAD_BYTES = 512 << 10;
-    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
-    private static final int METADATA_BYTES_MAX = 16 << 20;
+    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). Netty holds several copies while it decodes them. */
+    private static final int METADATA_BYTES_MAX = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
     /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
     static final long OPENING_SECONDS_MAX = 120;
     /** The default of {@code --grpc-keepalive-min-time}. */

@@ -3,7 +3,7 @@ package io.jangada.server.http;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits the memory for long headers of calls, on all connections together. Thread-safe. */
+/** Limits the memory for long headers of calls, on all connections that have no scheduler. Thread-safe. */
 public final class HeaderMemory {
     /** Twice the maximum length of one call's headers. If a third of the heap is less, that third is the limit. */
     private static final long BYTES_MIN = 32 << 20;

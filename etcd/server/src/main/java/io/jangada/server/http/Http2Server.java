@@ -39,10 +39,10 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         JoinedWrites writes = new JoinedWrites();
         pipeline.addLast(new StalledClients(windows, stallTimeout), writes, codec);
         ChannelHandlerContext context = pipeline.context(codec);
+        pipeline.addBefore(context.name(), null,
+ new LongHeaders(codec.connection(), grpc == null ? new HeaderMemory() : grpc.headers));
         if (grpc != null) {
             Http2Calls.addTo(context, grpc.services, grpc.messageBytesMax, windows::watch);
-            pipeline.addBefore(context.name(), null,
-                    new LongHeaders(codec.connection(), grpc.headers));
             Pings.addBefore(pipeline.context(writes), codec, grpc.pings);
         }
         if (http != null) {

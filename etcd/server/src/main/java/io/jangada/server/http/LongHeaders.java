@@ -1,9 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.server.internal.transport.ClientChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -14,13 +16,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the memory for headers that need more than one HTTP/2 frame. It counts them from their first frame until their call is over. If
- * the headers on all connections take too much memory, it closes this connection. It sees the frames before Netty assembles them. Belongs
- * to the connection's loop.
+ * Counts the memory for headers that arrive in several parts. It sees the frames before Netty assembles them. The scheduler counts them
+ * for their client until they are complete; then their call counts them.
+ *
+ * <p>A port without a scheduler has a {@link HeaderMemory} instead. There, headers of several frames count until their call is over, and the
+ * connection that exceeds the limit closes. Belongs to the connection's loop.
  */
 final class LongHeaders extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(LongHeaders.class);
@@ -38,6 +43,10 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
     private final ByteBuffer head = ByteBuffer.allocate(FRAME_HEAD_BYTES);
     /** The bytes left of the current frame, or of the preface at the start of the connection. */
     private int bytesToSkip = PREFACE_BYTES;
+    private @Nullable ClientChannel client;
+    /** The length of the current frame and of those that it continues; 0 if it has no headers. */
+    private int blockBytes;
+    private boolean isBlockContinued;
 
     /** For {@code connection}, on which nothing was read yet. */
     LongHeaders(Http2Connection connection, HeaderMemory memory) {
@@ -49,6 +58,11 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
                 forget(stream.id());
             }
         });
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        client = ClientChannel.of(context.channel()).orElse(null);
     }
 
     private void forget(int stream) {
@@ -67,6 +81,9 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
             bytes.release();
             var ignored = context.close();
             return;
+        }
+        if (client != null) {
+            client.holdHeaders(isBlockContinued || bytesToSkip > 0 ? blockBytes : 0);
         }
         context.fireChannelRead(message);
         if (bytesToSkip == 0 && !ended.isEmpty()) { // A refused call has no stream whose end would free the memory.
@@ -99,12 +116,13 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
         int lengthAndType = head.getInt(0);
         bytesToSkip = lengthAndType >>> Byte.SIZE;
         boolean isWhole = (head.get(FLAGS_AT) & Http2Flags.END_HEADERS) != 0;
-        boolean isCounted = switch ((byte) lengthAndType) {
-            case Http2FrameTypes.HEADERS -> !isWhole;
-            case Http2FrameTypes.CONTINUATION -> true;
-            default -> false;
-        };
-        if (!isCounted) {
+        byte type = (byte) lengthAndType;
+        boolean hasHeaders = type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION;
+        // Netty refuses a longer frame from its head.
+        int frameBytes = Math.min(bytesToSkip, Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+        blockBytes = hasHeaders ? (isBlockContinued ? blockBytes : 0) + frameBytes : 0;
+        isBlockContinued = hasHeaders && !isWhole;
+        if (client != null || !(isBlockContinued || type == Http2FrameTypes.CONTINUATION)) {
             return true;
         }
         int stream = head.getInt(STREAM_AT) & Integer.MAX_VALUE; // The first bit is reserved.

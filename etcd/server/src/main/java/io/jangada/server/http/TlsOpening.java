@@ -7,8 +7,10 @@ import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.internal.transport.ClientChannel;
 import io.jangada.server.internal.transport.ConnectionErrors;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -68,8 +70,14 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         }
         context.pipeline().addBefore(context.name(), null, isOptional
                 ? new FirstByte(context, now)
-                : contexts.accept(now, context.channel()));
+                : newTls(now, context.channel()));
         context.channel().config().setAutoRead(true);
+    }
+
+    private SslHandler newTls(TlsContexts.Contexts now, Channel channel) {
+        SslHandler tls = contexts.accept(now, channel);
+        ClientChannel.of(channel).ifPresent(client -> client.beginTls(tls));
+        return tls;
     }
 
     @Override
@@ -133,7 +141,7 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (in.getByte(in.readerIndex()) == HANDSHAKE) {
-                context.pipeline().replace(this, null, contexts.accept(now, context.channel()));
+                context.pipeline().replace(this, null, newTls(now, context.channel()));
             } else {
                 giveWay(opening);
                 context.pipeline().remove(this);

@@ -11,7 +11,6 @@ import io.jangada.server.config.ServerUrl;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.http.ClientPortNegotiator;
 import io.jangada.server.http.ConnectionLimit;
-import io.jangada.server.http.HeaderMemory;
 import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
@@ -44,7 +43,6 @@ public final class ClientPorts implements AutoCloseable {
     private final List<InetSocketAddress> clientAddresses = new ArrayList<>();
     private final Descriptors descriptors;
     private final ConnectionLimit connections;
-    private final HeaderMemory headers = new HeaderMemory();
     private final LongAnswers answers;
 
     /**
@@ -158,7 +156,7 @@ public final class ClientPorts implements AutoCloseable {
     private ClientPortNegotiator negotiator(ServerUrl url) {
         ClientPortNegotiator negotiator = ClientPortNegotiator.grpc(connections,
                 config.maxConcurrentStreams(), config.limits().stallTimeout(), answers,
-                registry).withHeaders(headers);
+                registry);
         if (config.http().listenClientHttpUrls().isEmpty()) {
             negotiator = negotiator.withHttp(site.clients());
         }

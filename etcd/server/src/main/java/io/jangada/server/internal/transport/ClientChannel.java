@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport;
 
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.jangada.network.tls.CertificateNames;
 import io.jangada.server.auth.Credential;
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClientChannel {
     private static final AttributeKey<ClientChannel> KEY = AttributeKey.valueOf(ClientChannel.class,
             "own");
-    /** Estimates of the objects that make up a connection and a call. */
+    /** Rounded up from heap histograms: a connection has 7.3 kB, 13.2 kB with mTLS, and 15.6 kB in the handshake; a call has 1.8 kB. */
     private static final int CONNECTION_BYTES = 8 << 10;
     private static final int TLS_BYTES = 8 << 10;
-    private static final int CALL_BYTES = 3 << 10;
+    private static final int CALL_BYTES = 2 << 10;
+    private static final int ARRAY_BYTES = 24;
 
     private final Channel channel;
     private final Scheduler scheduler;
@@ -34,7 +36,7 @@ public final class ClientChannel {
     /** The client of calls without a user. */
     private ClientName name;
     private Ticket own = Ticket.UNSCHEDULED;
-    private boolean hasHadCall;
+    private int headerBytes;
     private @Nullable String commonName;
     /** Saves a second check of the token's signature for each call. */
     private @Nullable Proven lastUser;
@@ -58,6 +60,29 @@ public final class ClientChannel {
         channel.closeFuture().addListener(closed -> client.own.close());
     }
 
+    /** Empty if the port of {@code channel} has no scheduler. */
+    public static Optional<ClientChannel> of(Channel channel) {
+        return Optional.ofNullable(channel.attr(KEY).get());
+    }
+
+    /** Counts the memory of {@code tls}. After its handshake, the connection counts for the name in the client's certificate. */
+    public void beginTls(SslHandler tls) {
+        own.hold(TLS_BYTES);
+        tls.handshakeFuture().addListener(done -> {
+            if (done.isSuccess() && !own.isClosed()) {
+                readCertificate(tls);
+            }
+        });
+    }
+
+    /** Sets the length of the headers that are still arriving. If the client holds too much, the scheduler closes the connection. */
+    public void holdHeaders(int bytes) {
+        if (bytes != headerBytes) {
+            own.hold(bytes - headerBytes);
+            headerBytes = bytes;
+        }
+    }
+
     /**
      * Opens the ticket for a call on {@code channel}. The caller closes it. A port without a scheduler has {@link Ticket#UNSCHEDULED}.
      *
@@ -71,15 +96,21 @@ public final class ClientChannel {
         }
         Ticket ticket = client.scheduler.openCall(client.nameFor(headers), channel,
                 () -> client.later(onRefusal));
-        ticket.hold(CALL_BYTES);
+        ticket.hold(CALL_BYTES + heapBytes(headers));
         return ticket;
     }
 
-    private ClientName nameFor(Metadata headers) {
-        if (!hasHadCall) {
-            hasHadCall = true;
-            readCertificate();
+    /* Header compression lets a few bytes on the wire stand for many fields. */
+    private static long heapBytes(Metadata headers) {
+        byte[][] namesAndValues = InternalMetadata.serialize(headers);
+        long bytes = 0;
+        for (int i = 0; namesAndValues != null && i < namesAndValues.length; i++) {
+            bytes += ARRAY_BYTES + namesAndValues[i].length;
         }
+        return bytes;
+    }
+
+    private ClientName nameFor(Metadata headers) {
         if (!users.hasUsers()) {
             return name;
         }
@@ -92,11 +123,7 @@ public final class ClientChannel {
         return lastUser == null ? name : lastUser.user;
     }
 
-    private void readCertificate() {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls == null || own.isClosed()) {
-            return;
-        }
+    private void readCertificate(SslHandler tls) {
         commonName = verifiedName(tls.engine().getSession()).orElse(null);
         if (commonName != null) {
             name = new ClientName(ClientName.Kind.CERTIFICATE, commonName);
