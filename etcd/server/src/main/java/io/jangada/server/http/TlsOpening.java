@@ -76,6 +76,7 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
 
     private SslHandler newTls(TlsContexts.Contexts now, Channel channel) {
         SslHandler tls = contexts.accept(now, channel);
+        tls.setHandshakeTimeout(ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS); // It includes the wait for a thread.
         ClientChannel.of(channel).ifPresent(client -> client.beginTls(tls));
         return tls;
     }

@@ -2,9 +2,10 @@
 package io.jangada.network.tls;
 
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AtMost implements Executor {
     private final Executor executor;
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int free;
 
     AtMost(int count, Executor executor) {
@@ -23,8 +24,17 @@ final class AtMost implements Executor {
 
     @Override
     public void execute(Runnable task) {
+        enqueue(task, waiting::addLast);
+    }
+
+    /** Runs {@code task} before the tasks that wait. */
+    void executeNext(Runnable task) {
+        enqueue(task, waiting::addFirst);
+    }
+
+    private void enqueue(Runnable task, Consumer<Runnable> place) {
         synchronized (this) {
-            waiting.add(task);
+            place.accept(task);
             if (free == 0) {
                 return;
             }

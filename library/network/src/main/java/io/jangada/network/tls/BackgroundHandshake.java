@@ -22,7 +22,7 @@ final class BackgroundHandshake extends SslHandler {
     }
 
     /** A handler for {@code channel}, whose handshake runs on {@code threads}. */
-    static SslHandler of(SSLEngine engine, Channel channel, Executor threads) {
+    static SslHandler of(SSLEngine engine, Channel channel, AtMost threads) {
         Steps steps = new Steps(channel, threads);
         SslHandler handler = new BackgroundHandshake(engine, steps);
         handler.handshakeFuture().addListener(done -> steps.end());
@@ -39,12 +39,13 @@ final class BackgroundHandshake extends SslHandler {
 
     private static final class Steps implements Executor {
         private final Channel channel;
-        private final Executor threads;
+        private final AtMost threads;
         private int openCount;
+        private boolean hasBegun;
         private boolean hasPaused;
         private boolean isOver;
 
-        Steps(Channel channel, Executor threads) {
+        Steps(Channel channel, AtMost threads) {
             this.channel = channel;
             this.threads = threads;
         }
@@ -56,8 +57,11 @@ final class BackgroundHandshake extends SslHandler {
                 hasPaused = true;
                 channel.config().setAutoRead(false);
             }
+            // Otherwise no handshake of a storm would finish before all have begun.
+            Executor queue = hasBegun ? threads::executeNext : threads;
+            hasBegun = true;
             try {
-                threads.execute(() -> run(step));
+                queue.execute(() -> run(step));
             } catch (RejectedExecutionException stopping) {
                 run(step);
             }

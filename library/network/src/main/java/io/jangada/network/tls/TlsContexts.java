@@ -86,9 +86,9 @@ public final class TlsContexts {
     private final PeerTls tls;
     private final List<Path> files;
     private final Executor blocking;
-    private final Executor named;
+    private final AtMost named;
     /** Computes the other handshakes of accepted connections, on at most half of the cores. */
-    private final Executor computing;
+    private final AtMost computing;
     private final InstantSource clock;
     private final AtomicLong lookedMillis;
     private FileStamps stamps;
