@@ -22,6 +22,7 @@ public final class RawHttp2 implements AutoCloseable {
     public static final int HEADERS = 1;
     static final int RESET = 3;
     static final int SETTINGS = 4;
+    static final int PING = 6;
     static final int WINDOW_UPDATE = 8;
     static final int CONTINUATION = 9;
     static final int END_STREAM = 1;
@@ -33,7 +34,7 @@ public final class RawHttp2 implements AutoCloseable {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
             .getBytes(StandardCharsets.US_ASCII);
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
 
@@ -42,14 +43,25 @@ public final class RawHttp2 implements AutoCloseable {
 
     /** Connects to the server. Each stream gets a window of {@code windowBytes}. */
     public RawHttp2(int port, int windowBytes) throws IOException {
-        socket.setReceiveBufferSize(4_096);
+        this(connect(port), windowBytes);
+    }
+
+    /** Uses a connected {@code socket}, which may have TLS. */
+    RawHttp2(Socket socket, int windowBytes) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(60_000);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         in = new DataInputStream(socket.getInputStream());
         out = socket.getOutputStream();
         out.write(PREFACE);
         send(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort((short) INITIAL_WINDOW_SIZE)
                 .putInt(windowBytes).array());
+    }
+
+    private static Socket connect(int port) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return socket;
     }
 
     public void send(int type, int flags, int stream, byte[] payload) throws IOException {

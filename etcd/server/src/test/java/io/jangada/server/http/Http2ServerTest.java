@@ -14,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.jangada.network.Warnings;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.AuthStore;
@@ -23,6 +24,7 @@ import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.transport.ClientChannels;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.internal.transport.Http2Calls;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
@@ -352,6 +354,87 @@ class Http2ServerTest {
         for (Duration silence : List.of(Duration.ofHours(2), MINUTE)) {
             server.advanceTimeBy(silence.toNanos(), TimeUnit.NANOSECONDS);
             server.runPendingTasks();
+        }
+        assertThat(server.isOpen()).isFalse();
+    }
+
+    @Test
+    void closedConnectionLeavesNoTimer() {
+        begin(1, headers(WATCH).set("grpc-timeout", "9H"));
+        pass(Duration.ofHours(2));
+        assertThat(frames).containsExactly("ping");
+        var ignored = server.pipeline().firstContext().close();
+        server.runPendingTasks();
+        assertThat(server.runScheduledPendingTasks()).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x-request-id, ' 17'", "keep-alive, timeout=5", "te, gzip", "upgrade, h2c"})
+    void headerThatEtcdAcceptsIsAccepted(String name, String value) {
+        sendAtOnce(name, value);
+        assertThat(events).containsExactly("ready", "request 1", "half close");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"connection, close", "Upper, 1", "a b, 1", "a, 'b\nc'", ":other, 1", ":path, /twice", "content-length, many"})
+    void malformedHeaderEndsOnlyItsCall(String name, String value) {
+        sendAtOnce(name, value);
+        assertThat(frames).containsExactly("reset 1");
+        begin(3, headers(WATCH));
+        assertThat(events).containsExactly("ready");
+    }
+
+    private void sendAtOnce(String name, String value) {
+        var ignored = codec.encoder().writeHeaders(context, 1, new DefaultHttp2Headers(false).add(headers(RANGE)).add(name, value), 0, false,
+                context.newPromise());
+        send(1, message(1), true);
+    }
+
+    @Test
+    void headersCountForTheirClientInTransitAndWhileTheCallIsOpen() {
+        long idleBytes = scheduler.clients().getFirst().heldBytes();
+        var ignored = codec.encoder().writeHeaders(context, 1, headers(WATCH).set("long", "~".repeat(7_000)), 0, false, context.newPromise());
+        client.flush();
+        server.writeInbound(client.<ByteBuf>readOutbound()); // The head of the frame.
+        assertThat(calls).isEmpty();
+        assertThat(scheduler.clients().getFirst().heldBytes()).isGreaterThan(idleBytes + 7_000);
+        exchange();
+        assertThat(scheduler.clients().getFirst().heldBytes() - idleBytes).isBetween(7_000L, 13_999L);
+        calls.getFirst().call.close(Status.OK, new Metadata());
+        exchange();
+        assertThat(scheduler.clients().getFirst().heldBytes()).isEqualTo(idleBytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gzip, 15000, true", "identity, 15000, false", "gzip, 500, false", "gzip, 40000, false"})
+    void responseHasTheCompressionOfItsRequestUnlessItWouldHoldUpALoop(String encoding, int bytes, boolean isCompressed) {
+        begin(1, headers(WATCH).set("grpc-encoding", encoding).set("grpc-accept-encoding", "gzip"));
+        calls.getFirst().call.sendHeaders(new Metadata());
+        calls.getFirst().call.sendMessage(value(bytes));
+        exchange();
+        assertThat(scheduler.clients().getFirst().sentBytes() < bytes).isEqualTo(isCompressed);
+    }
+
+    @Test
+    void errorInsideTheCodecIsLogged() {
+        server.pipeline().get(Http2Codec.class).decoder().frameListener(new Http2FrameAdapter() {
+            @Override
+            public void onPingRead(ChannelHandlerContext ignored, long data) {
+                throw new NoSuchMethodError("planted");
+            }
+        });
+        try (Warnings warnings = new Warnings(ConnectionErrors.class.getName())) {
+            ping();
+            assertThat(warnings.lines()).contains("connection failed unexpectedly from=embedded");
+        }
+        assertThat(server.isOpen()).isFalse();
+    }
+
+    @Test
+    void lackOfDirectMemoryIsLogged() {
+        try (Warnings warnings = new Warnings(ConnectionErrors.class.getName())) {
+            server.pipeline().fireExceptionCaught(new OutOfMemoryError("planted"));
+            assertThat(warnings.lines()).contains("connection failed unexpectedly from=embedded");
         }
         assertThat(server.isOpen()).isFalse();
     }

@@ -108,6 +108,22 @@ class StalledClientsTest {
     }
 
     @Test
+    void answerThatWaitsBehindOthersOfASlowReaderIsNotDropped() throws Exception {
+        SlowSocket socket = new SlowSocket();
+        channel.pipeline().addFirst(socket);
+        windows.incrementWindowSize(http2.connection().connectionStream(), 1 << 30);
+        for (int i = 0; i < 200; i++) {
+            answered(2 * i + 1, true, 20_000);
+        }
+        windows.flush();
+        for (int i = 0; i < 4; i++) {
+            timePasses();
+            channel.pipeline().context(socket).flush();
+        }
+        assertThat(http2.connection().numActiveStreams()).isEqualTo(200);
+    }
+
+    @Test
     void onlyTheUnreadAnswerIsDroppedAndWatchesStayOpen() throws Exception {
         Http2Stream unread = answered(1, true);
         Http2Stream watch = answered(3, false);

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.network.tls.TlsContexts.Contexts;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,31 @@ class TlsContextsTest {
     void issue() throws IOException {
         authority = new TestAuthority(directory, "one");
         tls = authority.mutual("member", "127.0.0.1");
+    }
+
+    @Test
+    void handshakeRunsOffTheLoopAndReadsNothingWhileItWaits() throws Exception {
+        TlsContexts contexts = open();
+        EmbeddedChannel server = new EmbeddedChannel();
+        server.freezeTime();
+        SslHandler accepted = contexts.accept(contexts.latest(), server);
+        AtomicInteger reads = new AtomicInteger();
+        server.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void read(ChannelHandlerContext context) {
+                reads.incrementAndGet();
+            }
+        }, accepted);
+        EmbeddedChannel client = new EmbeddedChannel(contexts.latest().dialer().newHandler(server.alloc(), "127.0.0.1", 1));
+        server.writeInbound(client.<ByteBuf>readOutbound());
+        assertThat(server.outboundMessages()).allMatch(bytes -> !((ByteBuf) bytes).isReadable());
+        assertThat(reads).hasValue(0);
+
+        blocking.remove().run();
+        server.runPendingTasks();
+        assertThat(server.outboundMessages()).anyMatch(bytes -> ((ByteBuf) bytes).isReadable());
+        assertThat(reads).hasPositiveValue();
+        server.releaseOutbound();
     }
 
     @Test

@@ -15,9 +15,6 @@ import org.slf4j.Logger;
  */
 final class Teardown {
     private static final Logger LOGGER = Loggers.SERVER;
-    /** A read that takes longer has its view already, and that keeps the database open. */
-    private static final Duration LAST_TASKS_MAX = Duration.ofSeconds(2);
-
     private final ServerThreads threads;
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<AutoCloseable> data = new ArrayList<>();
@@ -68,7 +65,7 @@ final class Teardown {
      */
     void run(Duration max) {
         long begunNanos = threads.clock().nanos();
-        closeParts();
+        closeParts(max.dividedBy(2));
         long leftMillis = max.minusNanos(threads.clock().nanos() - begunNanos).toMillis();
         RocksBackend open = database;
         try {
@@ -80,7 +77,8 @@ final class Teardown {
         }
     }
 
-    private synchronized void closeParts() {
+    /* A read that takes longer than lastTasksMax has its view already, and that keeps the database open. */
+    private synchronized void closeParts(Duration lastTasksMax) {
         if (closed) {
             close(opened); // The starting thread may have opened more parts in the meantime.
             close(data);
@@ -90,7 +88,7 @@ final class Teardown {
         firstStep.run();
         close(opened);
         try {
-            threads.finish(LAST_TASKS_MAX);
+            threads.finish(lastTasksMax);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

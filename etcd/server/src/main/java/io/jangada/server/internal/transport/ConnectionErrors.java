@@ -4,12 +4,12 @@ package io.jangada.server.internal.transport;
 import io.jangada.network.internal.SocketFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.lang.System.Logger.Level;
 
 /** Handles the exceptions of connections. A client that disconnects or sends nonsense is routine; any other error gets a warning. */
 public final class ConnectionErrors {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionErrors.class);
+    /** The JDK's logger also reaches a user of the test kit who has no provider for SLF4J. */
+    private static final System.Logger LOGGER = System.getLogger(ConnectionErrors.class.getName());
 
     private ConnectionErrors() {}
 
@@ -22,9 +22,9 @@ public final class ConnectionErrors {
     /** Logs {@code cause} with its stack trace. */
     public static void log(Channel channel, Throwable cause) {
         if (SocketFailure.isUnexpected(cause)) {
-            LOGGER.warn("connection failed unexpectedly from={}", channel.remoteAddress(), cause);
+            LOGGER.log(Level.WARNING, () -> "connection failed unexpectedly from=" + channel.remoteAddress(), cause);
         } else {
-            LOGGER.debug("connection failed from={}", channel.remoteAddress(), cause);
+            LOGGER.log(Level.DEBUG, () -> "connection failed from=" + channel.remoteAddress(), cause);
         }
     }
 }

@@ -10,7 +10,9 @@ import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.scheduler.Capacities;
+import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Scheduler;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +63,18 @@ class ClientChannelTest {
                 .contains(all.getFirst());
         all.forEach(EmbeddedChannel::finishAndReleaseAll);
         assertThat(scheduler.clients()).allMatch(one -> one.heldBytes() == 0);
+    }
+
+    @Test
+    void longHeadersCloseTheConnectionThatHoldsMostAndNotTheNextOne() {
+        EmbeddedChannel heavy = connect();
+        EmbeddedChannel next = connect();
+        Ticket call = ClientChannel.openCall(next, new Metadata(), () -> {});
+        ClientChannel.of(heavy).orElseThrow().holdHeaders((int) call.capacity(Lane.OPEN_CALLS) - 40_000);
+        ClientChannel.of(next).orElseThrow().holdHeaders(50_000);
+        List.of(heavy, next).forEach(EmbeddedChannel::runPendingTasks);
+        assertThat(heavy.isOpen()).isFalse();
+        assertThat(next.isOpen()).isTrue();
     }
 
     private EmbeddedChannel connect() {
