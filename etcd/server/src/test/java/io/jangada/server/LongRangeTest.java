@@ -245,7 +245,7 @@ class LongRangeTest {
     /** Ranges sorted by value must be held in memory with their values. */
     @Test
     void tooLargeRangeThatMustBeSortedInMemoryIsRefused() throws Exception {
-        assertThat(json("{\"key\":\"aw==\",\"range_end\":\"bA==\",\"sort_order\":\"DESCEND\"}"))
+        assertThat(json("{\"key\":\"aw==\",\"range_end\":\"bA==\",\"sort_target\":\"VALUE\"}"))
                 .contains("etcdserver: too many requests");
         assertThatThrownBy(() -> range(ALL.toBuilder().setSortOrder(SortOrder.DESCEND)
                 .setSortTarget(SortTarget.VALUE).build()))

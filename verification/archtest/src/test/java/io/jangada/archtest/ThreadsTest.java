@@ -11,14 +11,10 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -53,8 +49,7 @@ class ThreadsTest {
     @Test
     void eachClassThatMakesThreadsIsInTheTable() throws IOException {
         assertThat(callers(MAKES_THREADS)).isEqualTo(named("| Netty's", "| `"));
-        assertThat(callers(MAKES_VIRTUAL_THREADS))
-                .isEqualTo(named("| `gateway-answer`, virtual |"));
+        assertThat(callers(MAKES_VIRTUAL_THREADS)).as("a member has no virtual threads").isEmpty();
     }
 
     @Test
@@ -62,18 +57,6 @@ class ThreadsTest {
         assertThat(callers(LOOKS_NAMES_UP)).isEqualTo(named("| look-up of a name"));
         assertThat(callers(FORCES)).isEqualTo(named("| force of a file"));
         assertThat(callers(ASKS_ROCKSDB)).isEqualTo(named("| open, flush or merge"));
-    }
-
-    /** Nor does what they call, as far as it is ours. */
-    @Test
-    void virtualThreadsMakeNoBlockingCalls() {
-        List<JavaCodeUnit> reached = reachedFrom(units().filter(unit -> calls(unit)
-                .anyMatch(MAKES_VIRTUAL_THREADS.asMatchPredicate())).toList());
-        assertThat(reached).isNotEmpty();
-        Predicate<String> blocks = Stream.of(LOOKS_NAMES_UP, FORCES, ASKS_ROCKSDB)
-                .map(Pattern::asMatchPredicate).reduce(Predicate::or).orElseThrow();
-        assertThat(reached.stream().filter(unit -> calls(unit).anyMatch(blocks))
-                .map(JavaCodeUnit::getFullName)).isEmpty();
     }
 
     private static Stream<JavaCodeUnit> units() {
@@ -104,21 +87,6 @@ class ThreadsTest {
 
     private static String outermost(JavaClass type) {
         return type.getEnclosingClass().map(ThreadsTest::outermost).orElseGet(type::getSimpleName);
-    }
-
-    private static List<JavaCodeUnit> reachedFrom(List<JavaCodeUnit> begin) {
-        Set<JavaCodeUnit> reached = new HashSet<>(begin);
-        Deque<JavaCodeUnit> open = new ArrayDeque<>(begin);
-        while (!open.isEmpty()) {
-            JavaCodeUnit next = open.remove();
-            Stream.concat(next.getCallsFromSelf().stream(),
-                    next.getCodeUnitReferencesFromSelf().stream())
-                    .flatMap(call -> call.getTarget().resolveMember().stream())
-                    .filter(JavaCodeUnit.class::isInstance).map(JavaCodeUnit.class::cast)
-                    .filter(unit -> unit.getOwner().getPackageName().startsWith("io.jangada."))
-                    .filter(reached::add).forEach(open::add);
-        }
-        return List.copyOf(reached);
     }
 
     /** The classes in the second column of the rows that begin so. */

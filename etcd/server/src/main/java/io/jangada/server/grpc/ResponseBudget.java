@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The memory for answers that clients have not received yet. When it is used up, the member refuses calls that may have large answers.
  * Answers to earlier calls are still sent until a quarter more is used; beyond that, they are dropped. Thread-safe.
+ *
+ * @deprecated a member does not use it: its scheduler counts the answers
  */
+@Deprecated
 public final class ResponseBudget implements ServerInterceptor {
     private static final Set<String> LARGE = Set.of(KVGrpc.getRangeMethod().getFullMethodName(),
             KVGrpc.getRangeStreamMethod().getFullMethodName(),

@@ -5,14 +5,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.server.internal.transport.CallHeaders;
 import io.jangada.server.internal.transport.LocalCall;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,14 +46,12 @@ final class Gateway implements HttpEndpoint {
     @Override
     public void handle(HttpExchange exchange) {
         GatewayRoute route = route(exchange.path());
-        boolean isWebSocket = exchange.headers().containsValue(HttpHeaderNames.UPGRADE,
-                HttpHeaderValues.WEBSOCKET, true);
         if (route == null) {
             refuse(exchange, Status.NOT_FOUND, "Not Found");
-        } else if (isWebSocket) {
+        } else if (exchange.isWebSocket()) {
             whenOpen(exchange, () -> upgrade(exchange, route));
         } else {
-            post(exchange, route, GatewayMetadata.of(exchange.headers()));
+            post(exchange, route, exchange.metadata());
         }
     }
 
@@ -76,14 +70,12 @@ final class Gateway implements HttpEndpoint {
                 answer.run();
             }
         });
-        exchange.onGone(() -> services.forget(waiting));
+        exchange.onClose(() -> services.forget(waiting));
         services.whenOpen(waiting);
     }
 
     private static void refuse(HttpExchange exchange, Status code, String why) {
-        Status status = code.withDescription(why);
-        exchange.send(GatewayError.httpStatus(status.getCode()), HttpExchange.JSON,
-                GatewayError.json(status));
+        exchange.sendError(code.withDescription(why));
     }
 
     private void call(HttpExchange exchange, GatewayRoute route, Metadata metadata) {
@@ -93,25 +85,18 @@ final class Gateway implements HttpEndpoint {
             refuse(exchange, Status.INVALID_ARGUMENT, "invalid grpc-timeout: " + timeout);
             return;
         }
-        long wait = nanos.orElse(0);
-        GatewayCall call = start(exchange, wait, route, metadata, new LinesSink(exchange));
-        exchange.onGone(call::cancel);
-        exchange.onWritable(call::resume);
-        call.send(exchange.body());
-        call.halfClose();
+        var requests = new GatewayRequests(route, exchange.ticket(), () -> {});
+        requests.add(exchange.body().take());
+        requests.end();
+        var ignored = start(exchange, route, new LocalCall.Origin(exchange.context().channel(), metadata, nanos.orElse(0),
+                exchange.ticket(), requests, new LinesSink(exchange, route)));
     }
 
-    /** Without a deadline if {@code timeoutNanos} is 0. */
-    private GatewayCall start(HttpExchange exchange, long timeoutNanos, GatewayRoute route,
-            Metadata metadata, GatewaySink sink) {
-        ChannelHandlerContext client = exchange.context();
-        var origin = new LocalCall.Origin(metadata, client.channel().remoteAddress(),
-                client.executor(),
-                root -> timeoutNanos == 0
-                        ? root.withCancellation()
-                        : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS,
-                                client.executor()));
-        return new GatewayCall(services, origin, route, sink);
+    private LocalCall<?, ?> start(HttpExchange exchange, GatewayRoute route, LocalCall.Origin origin) {
+        LocalCall<?, ?> call = services.call(route.method(), origin);
+        exchange.onClose(call::cancel);
+        exchange.onRefusal(call::refused);
+        return call;
     }
 
     private void upgrade(HttpExchange exchange, GatewayRoute route) {
@@ -121,11 +106,10 @@ final class Gateway implements HttpEndpoint {
             return;
         }
         @Nullable
-        GatewaySocket socket = GatewaySocket.open(exchange, messageBytesMax);
+        GatewaySocket socket = GatewaySocket.open(exchange, route, messageBytesMax);
         if (socket != null) {
-            socket.start(start(exchange, 0, route,
-                    GatewayMetadata.ofWebSocket(exchange.headers()), socket));
-            exchange.letGo();
+            socket.start(start(exchange, route, new LocalCall.Origin(exchange.context().channel(), exchange.metadata(), 0,
+                    exchange.ticket(), socket.requests(), socket)));
         }
     }
 }

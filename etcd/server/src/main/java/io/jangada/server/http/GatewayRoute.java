@@ -6,15 +6,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
-import java.io.IOException;
+import io.grpc.Status;
+import io.jangada.server.internal.transport.JsonPrinter;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A method that clients can call with JSON. The JSON has the field names of the {@code .proto} files. Answers omit fields that are not set,
  * and unknown fields in requests are ignored (etcd: protojson with UseProtoNames and DiscardUnknown). Immutable.
  */
 record GatewayRoute(MethodDescriptor<Message, Message> method) {
-    private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
-            .preservingProtoFieldNames().omittingInsignificantWhitespace();
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
     /** Whether a client may send several messages in one call. */
@@ -68,20 +68,14 @@ record GatewayRoute(MethodDescriptor<Message, Message> method) {
 
     /** The JSON of an answer. */
     String print(Message response) {
-        try {
-            String json = PRINTER.print(response);
-            return givesSeveral() ? "{\"result\":" + json + "}" : json;
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException("not printable", impossible); // Only a field of type Any could cause this.
-        }
+        return JsonPrinter.print(method, response).toString(StandardCharsets.UTF_8);
     }
 
-    /**
-     * Writes the JSON of a method's only answer.
-     *
-     * @throws IOException if {@code out} throws it
-     */
-    static void print(Message response, Appendable out) throws IOException {
-        PRINTER.appendTo(response, out);
+    /** The JSON of the error that ends a call. */
+    String error(Status status) {
+        Status told = status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? status.withDescription("context deadline exceeded") // The same text as in Go.
+                : status;
+        return givesSeveral() ? GatewayError.streamJson(told) : GatewayError.json(told);
     }
 }

@@ -1,17 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.transport.CallHeaders;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -21,11 +21,11 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.HttpConversionUtil;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves requests on an HTTP/2 connection that are not gRPC calls. They get the same answers as over HTTP/1.1, while gRPC calls run on the
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Http2Requests extends Http2FrameListenerDecorator {
     /** The maximum number of open requests on a connection, as in Go's servers. */
     static final int OPEN_MAX = 250;
-    /** The total length of unfinished bodies on a connection is limited to this many bodies of the maximum size. */
+    /** On a port without a scheduler, the unfinished bodies of a connection may be as long as this many bodies of the maximum size. */
     private static final int BODIES_MAX = 4;
 
     private final Http2ConnectionEncoder encoder;
@@ -107,12 +107,12 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         if (headers.path() == null) {
             throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR, "no path");
         }
-        FullHttpRequest message = HttpConversionUtil.toFullHttpRequest(id, headers,
-                context.alloc().ioBuffer(0), false);
+        HttpRequest message = HttpConversionUtil.toHttpRequest(id, headers, false);
         /* These headers concern the whole connection, not one request. So there are no web sockets over HTTP/2. */
         message.headers().remove(HttpHeaderNames.CONNECTION).remove(HttpHeaderNames.UPGRADE);
-        Request request = new Request(context, id, message);
+        Request request = new Request(context, encoder.connection().stream(id), message);
         open.put(id, request);
+        request.exchange.expectBody();
         return request;
     }
 
@@ -123,12 +123,11 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         if (request == null) {
             return super.onDataRead(context, stream, data, padding, isLast);
         }
-        int bytes = data.readableBytes() + padding;
         request.add(data);
         if (isLast) {
             request.answer();
         }
-        return bytes;
+        return 0; // The request gives the window back.
     }
 
     private void forget(int stream) {
@@ -141,60 +140,66 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     /** One request, and the stream for its answer. */
     private final class Request implements HttpOutput {
         private final ChannelHandlerContext context;
-        private final int id;
-        private final FullHttpRequest request;
-        private int heldBytes;
-        private @Nullable HttpExchange exchange;
+        private final Http2Stream stream;
+        private final HttpExchange exchange;
+        private long heldBytes;
+        private boolean hasLargeWindow;
 
-        Request(ChannelHandlerContext context, int id, FullHttpRequest request) {
+        Request(ChannelHandlerContext context, Http2Stream stream, HttpRequest head) {
             this.context = context;
-            this.id = id;
-            this.request = request;
+            this.stream = stream;
+            this.exchange = new HttpExchange(http, this, head);
         }
 
         void add(ByteBuf data) {
-            if (exchange != null) {
-                return; // The request was refused, but the client still sends it.
+            if (!exchange.isOver() && exchange.ticket().equals(Ticket.UNSCHEDULED)) {
+                heldBytes += data.readableBytes();
+                bodyBytes += data.readableBytes();
+                if (bodyBytes > (long) BODIES_MAX * http.bodyBytesMax()) {
+                    exchange.refuseAsTooLarge();
+                }
             }
-            heldBytes += data.readableBytes();
-            bodyBytes += data.readableBytes();
-            if (heldBytes > http.bodyBytesMax()
-                    || bodyBytes > (long) BODIES_MAX * http.bodyBytesMax()) {
-                exchange().send(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, HttpExchange.TEXT,
-                        "");
-            } else {
-                request.content().writeBytes(data);
+            exchange.receive(data);
+            maybeOpenWindow();
+        }
+
+        @Override
+        public void resume() {
+            maybeOpenWindow();
+            windows.flush();
+        }
+
+        /* With its turn, a body gets a window for all of it. So the rest takes one round trip. */
+        private void maybeOpenWindow() {
+            if (exchange.isWaiting() || !stream.state().remoteSideOpen()) {
+                return;
+            }
+            Http2LocalFlowController flow = encoder.connection().local().flowController();
+            try {
+                if (!hasLargeWindow && exchange.body().hasTurn()) {
+                    hasLargeWindow = true;
+                    flow.incrementWindowSize(stream, http.bodyBytesMax());
+                }
+                flow.consumeBytes(stream, flow.unconsumedBytes(stream));
+            } catch (Http2Exception impossible) {
+                throw new IllegalStateException("consumed more than was received", impossible);
             }
         }
 
         void answer() {
-            if (exchange == null) {
-                http.answer(exchange());
-            }
-        }
-
-        private HttpExchange exchange() {
             letGoOfBody();
-            HttpExchange begun = http.exchange(this, request, Request::nothing);
-            exchange = begun;
-            return begun;
+            exchange.arrived();
         }
-
-        private static void nothing() {}
 
         private void letGoOfBody() {
             bodyBytes -= heldBytes;
             heldBytes = 0;
         }
 
-        /** The stream is closed. */
+        /** The answer is sent, or the stream is closed. */
         void end() {
             letGoOfBody();
-            if (exchange == null) {
-                request.release();
-            } else if (!exchange.isOver()) {
-                exchange.goneAway();
-            }
+            exchange.close();
         }
 
         @Override
@@ -206,32 +211,40 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         public ChannelFuture write(HttpObject part) {
             ChannelFuture written = context.newSucceededFuture();
             if (part instanceof HttpResponse head) {
-                written = encoder.writeHeaders(context, id,
+                written = encoder.writeHeaders(context, stream.id(),
                         HttpConversionUtil.toHttp2Headers(head, false), 0, false,
                         context.newPromise());
             }
-            if (part instanceof HttpContent content && content.content().isReadable()) {
-                written = encoder.writeData(context, id, content.content(), 0, false,
-                        context.newPromise());
+            if (part instanceof HttpContent content) {
+                ByteBuf data = content.content();
+                while (data.isReadable()) {
+                    written = writePiece(data.readRetainedSlice(Math.min(PIECE_BYTES, data.readableBytes())));
+                }
+                data.release();
             }
             if (part instanceof LastHttpContent) { // A separate, empty frame tells CountedWindows that the answer is complete.
-                written = encoder.writeData(context, id, Unpooled.EMPTY_BUFFER, 0, true,
-                        context.newPromise());
+                maybeOpenWindow(); // A refused client may finish its request before it reads.
+                written = encoder.writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true,
+                        context.newPromise().addListener(done -> end()));
             }
             windows.flush();
-            return written.addListener(done -> {
-                HttpExchange present = exchange;
-                if (present != null && !present.isOver() && isWritable()) {
-                    present.becameWritable();
-                }
-            });
+            return written;
+        }
+
+        private ChannelFuture writePiece(ByteBuf piece) {
+            int bytes = piece.readableBytes();
+            return encoder.writeData(context, stream.id(), piece, 0, false,
+                    context.newPromise().addListener(done -> exchange.ticket().sent(done.isSuccess() ? bytes : 0)));
         }
 
         @Override
-        public boolean isWritable() {
-            Http2Stream stream = encoder.connection().stream(id);
-            return context.channel().isWritable()
-                    && (stream == null || !windows.hasFlowControlled(stream));
+        public void longAnswerBegins() {
+            windows.watch(stream);
+        }
+
+        @Override
+        public void reset() {
+            windows.drop(stream);
         }
     }
 }

@@ -1,41 +1,45 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.transport.ClientChannel;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answer. The connection's Netty loop owns it, except for {@link #send} and {@link #inLoop}. When it ends, the
- * connection handles its next request.
+ * One request and its answer, from the request's headers until the socket has taken the last byte. The exchange has a ticket for that time.
+ * The connection's Netty loop owns it, unless a method says otherwise.
  */
 final class HttpExchange {
     static final String TEXT = "text/plain; charset=utf-8";
@@ -44,29 +48,31 @@ final class HttpExchange {
     private static final Pattern WHOLE_URL = Pattern
             .compile("(?i:https?)://(?:[^/?#@]*@)?([^/?#]*)(.*)", Pattern.DOTALL);
     private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
+    /** An estimate of the objects of one header. */
+    private static final int HEADER_BYTES = 128;
 
+    private final HttpPipeline http;
     private final HttpOutput output;
-    private final FullHttpRequest request;
-    private final Runnable ended;
+    private final HttpRequest request;
     private final HttpHeaders added;
     private final String path;
     private final Map<String, List<String>> parameters;
-    private final boolean keepsAlive;
-    private Runnable gone = HttpExchange::nothing;
-    private Runnable writable = HttpExchange::nothing;
+    private final Metadata metadata;
+    private final Ticket ticket;
+    private final RequestText body;
+    private Runnable onClose = () -> {};
+    private Runnable onRefusal = this::refuse;
+    private boolean hasArrived;
+    private boolean hasBegun;
     private boolean over;
+    private boolean isClosed;
 
-    /**
-     * An exchange that runs {@code ended} after the answer.
-     *
-     * @param request the exchange releases it
-     * @param added headers for the answer
-     */
-    HttpExchange(HttpOutput output, FullHttpRequest request, HttpHeaders added, Runnable ended) {
+    /** Opens the exchange for the headers of {@code request}. {@code output} must {@link #close} it. */
+    HttpExchange(HttpPipeline http, HttpOutput output, HttpRequest request) {
+        this.http = http;
         this.output = output;
         this.request = request;
-        this.ended = ended;
-        this.added = added;
+        this.added = http.answerHeaders(request);
         QueryStringDecoder uri = new QueryStringDecoder(target(request));
         boolean isMalformed = BAD_ESCAPE.matcher(uri.rawPath()).find();
         if (isMalformed) { // HttpAccess refuses the request.
@@ -77,14 +83,82 @@ final class HttpExchange {
                 ? "/v3/" + clean.substring(V3_BETA.length())
                 : clean;
         this.parameters = parameters(uri.rawQuery());
-        this.keepsAlive = HttpUtil.isKeepAlive(request) && !isOld(request);
+        this.metadata = isWebSocket() ? GatewayMetadata.ofWebSocket(headers()) : GatewayMetadata.of(headers());
+        this.ticket = ClientChannel.openCall(context().channel(), metadata, this::refused);
+        this.body = new RequestText(ticket, this::later, http.bodyBytesMax(), this::gotTurn);
+        ticket.hold(bytesOf(request));
+    }
+
+    /** An estimate of the memory of {@code head}. */
+    static long bytesOf(HttpRequest head) {
+        long bytes = head.uri().length();
+        for (var all = head.headers().iteratorCharSequence(); all.hasNext();) {
+            var header = all.next();
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        return bytes;
+    }
+
+    /** Asks for the body's turn, if the headers announce a large one. */
+    void expectBody() {
+        if (request.decoderResult().isSuccess() && !body.expect(HttpUtil.getContentLength(request, 0L))) {
+            refuseAsTooLarge();
+        }
+    }
+
+    /** Takes a copy of the body's next bytes. Ignores them if the request is already refused. */
+    void receive(ByteBuf data) {
+        if (over || !data.isReadable()) {
+            return;
+        }
+        ticket.received(data.readableBytes());
+        if (body.add(data)) {
+            body.count(0);
+        } else {
+            refuseAsTooLarge();
+        }
+    }
+
+    void refuseAsTooLarge() {
+        send(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, TEXT, "");
+    }
+
+    /** The request is complete. Its endpoint gets it now, or when the body has its turn. */
+    void arrived() {
+        if (!over && !hasArrived) {
+            hasArrived = true;
+            maybeAnswer();
+        }
+    }
+
+    private void gotTurn() {
+        if (!over) {
+            maybeAnswer();
+            output.resume();
+        }
+    }
+
+    private void maybeAnswer() {
+        if (hasArrived && !body.isWaiting()) {
+            http.answer(this);
+        }
+    }
+
+    /** Whether the whole request has come before its answer. */
+    boolean hasArrived() {
+        return hasArrived;
+    }
+
+    /** Whether the rest of the body must stay at the client for now. */
+    boolean isWaiting() {
+        return !over && body.isWaiting();
     }
 
     /**
      * The target of the request, without the host. A proxy may write the whole URL into the request line; then the host in that URL counts
      * (RFC 9112, 3.2.2).
      */
-    private static String target(FullHttpRequest request) {
+    private static String target(HttpRequest request) {
         String uri = request.uri();
         Matcher whole = WHOLE_URL.matcher(uri);
         if (!whole.matches()) {
@@ -123,7 +197,7 @@ final class HttpExchange {
     }
 
     /* A client with HTTP/1.0 recognizes the end of an answer of unknown length only by the end of the connection. */
-    private static boolean isOld(FullHttpRequest request) {
+    private static boolean isOld(HttpRequest request) {
         return request.protocolVersion().compareTo(HttpVersion.HTTP_1_1) < 0;
     }
 
@@ -145,11 +219,24 @@ final class HttpExchange {
         return parameters.getOrDefault(name, List.of());
     }
 
-    String body() {
-        return request.content().toString(StandardCharsets.UTF_8);
+    RequestText body() {
+        return body;
     }
 
-    FullHttpRequest request() {
+    boolean isWebSocket() {
+        return headers().containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true);
+    }
+
+    /** The headers as a service sees them. */
+    Metadata metadata() {
+        return metadata;
+    }
+
+    Ticket ticket() {
+        return ticket;
+    }
+
+    HttpRequest request() {
         return request;
     }
 
@@ -163,34 +250,37 @@ final class HttpExchange {
         return output.context();
     }
 
-    boolean isWritable() {
-        return output.isWritable();
+    HttpOutput output() {
+        return output;
     }
 
-    /** Runs {@code action} if the client disconnects before the answer is complete. */
-    void onGone(Runnable action) {
-        gone = action;
+    /** Runs {@code action} after the last byte, or when the client is gone. It replaces the previous action. */
+    void onClose(Runnable action) {
+        onClose = action;
     }
 
-    /** Runs {@code action} whenever the client has read enough for more to be written. */
-    void onWritable(Runnable action) {
-        writable = action;
+    /** From now on, {@code action} ends the answer if the scheduler refuses the request. Set it before the request may change anything. */
+    void onRefusal(Runnable action) {
+        onRefusal = action;
+    }
+
+    private void refused() {
+        if (!isClosed) {
+            onRefusal.run();
+        }
+    }
+
+    private void refuse() {
+        if (over) {
+            reset();
+        } else {
+            sendError(EtcdError.TOO_MANY_REQUESTS.status());
+        }
     }
 
     /** Whether the request is answered, or the client has disconnected. */
     boolean isOver() {
         return over;
-    }
-
-    /** The client has disconnected. The rest of the answer is dropped. */
-    void goneAway() {
-        Runnable action = gone;
-        letGo();
-        action.run();
-    }
-
-    void becameWritable() {
-        writable.run();
     }
 
     /** Whether the method is GET or HEAD. If not, answers with {@code 405}. */
@@ -203,105 +293,112 @@ final class HttpExchange {
         return false;
     }
 
+    /** Answers with the JSON of {@code error}. Any thread. */
+    void sendError(Status error) {
+        send(GatewayError.httpStatus(error.getCode()), JSON, GatewayError.json(error));
+    }
+
     void send(HttpResponseStatus status, String type, String body) {
         send(status, type, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Sends the whole answer. Any thread. */
+    /** Sends the whole answer. It counts, but never waits for a turn. Any thread. */
     void send(HttpResponseStatus status, String type, byte[] body) {
-        inLoop(() -> sendInLoop(status, type, body));
+        var unusedTurn = ticket.sending(body.length); // It ends with the ticket.
+        inLoop(() -> sendCounted(status, type, Unpooled.wrappedBuffer(body)));
     }
 
     /** Runs {@code action} on the connection's loop; at once, if the caller is on that loop. Any thread. */
     void inLoop(Runnable action) {
-        EventExecutor loop = context().executor();
-        if (loop.inEventLoop()) {
+        if (context().executor().inEventLoop()) {
             action.run();
         } else {
-            loop.execute(action);
+            later(action);
         }
     }
 
-    private void sendInLoop(HttpResponseStatus status, String type, byte[] body) {
-        if (over) {
-            return;
-        }
-        DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
-                status, method().equals(HttpMethod.HEAD)
-                        ? Unpooled.EMPTY_BUFFER
-                        : Unpooled.wrappedBuffer(body));
+    /** Runs {@code action} as a later task of the loop. If it fails, the connection closes, so that the client does not wait. Any thread. */
+    void later(Runnable action) {
+        context().executor().submit(action).addListener(done -> {
+            if (!done.isSuccess()) {
+                context().pipeline().fireExceptionCaught(done.cause());
+            }
+        });
+    }
+
+    /** Sends the whole answer, which is on the heap, and which the ticket already counts. */
+    void sendCounted(HttpResponseStatus status, String type, ByteBuf content) {
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status,
+                method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : content);
         describe(response, type);
-        response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, content.readableBytes());
         finish(response);
     }
 
-    /** Begins an answer of unknown length. */
-    void begin(HttpResponseStatus status, String type) {
-        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        describe(response, type);
-        HttpUtil.setTransferEncodingChunked(response, !isOld(request));
-        var ignored = output.write(response);
-    }
-
-    /** Sends a piece of an answer that has begun, without a delay. */
-    void piece(String text) {
+    /** Sends a piece of a JSON answer of unknown length, without a delay. The future completes when the socket has taken it. */
+    ChannelFuture piece(ByteBuf json) {
+        if (!over && !hasBegun) {
+            hasBegun = true;
+            HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            describe(response, JSON);
+            HttpUtil.setTransferEncodingChunked(response, !isOld(request));
+            var ignored = output.write(response);
+        }
         if (over) {
-            return;
+            json.release();
+            return context().newFailedFuture(new ClosedChannelException());
         }
-        var ignored = output.write(
-                new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
+        return output.write(new DefaultHttpContent(json));
     }
 
-    /** Sends a piece of an answer that has begun. {@code taken} completes when the piece is sent, and is cancelled if it never will be. */
-    void piece(String text, CompletableFuture<@Nullable Void> taken) {
-        if (over) {
-            taken.cancel(false);
-            return;
-        }
-        output.write(new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)))
-                .addListener(written -> complete(taken, written));
-    }
-
-    /** Passes the result of a write to {@code taken}. */
-    static void complete(CompletableFuture<@Nullable Void> taken, Future<?> written) {
-        if (written.isSuccess()) {
-            taken.complete(null);
-        } else {
-            taken.cancel(false);
-        }
+    /** Whether a {@link #piece} is sent. */
+    boolean hasBegun() {
+        return hasBegun;
     }
 
     /** Ends an answer that has begun. */
     void end() {
-        if (over) {
-            return;
-        }
         finish(LastHttpContent.EMPTY_LAST_CONTENT);
     }
 
-    private static void nothing() {}
-
     private void describe(HttpResponse response, String type) {
         response.headers().set(added).set(HttpHeaderNames.CONTENT_TYPE, type);
-        HttpUtil.setKeepAlive(response, keepsAlive);
+        HttpUtil.setKeepAlive(response, keepsAlive());
+    }
+
+    /** Whether an HTTP/1.1 connection stays open after the answer. */
+    boolean keepsAlive() {
+        return hasArrived && HttpUtil.isKeepAlive(request) && !isOld(request);
     }
 
     private void finish(LastHttpContent last) {
-        letGo();
-        var written = output.write(last);
-        if (!keepsAlive) {
-            written.addListener(ChannelFutureListener.CLOSE);
+        if (!over) {
+            letGo();
+            var ignored = output.write(last);
         }
-        ended.run();
     }
 
-    /** Ends this exchange without an answer: the connection changes to another protocol. */
+    /** Frees the body, and sends nothing more. The ticket stays open, so a web socket can go on with it. */
     void letGo() {
-        if (!over) {
-            over = true;
-            gone = HttpExchange::nothing;
-            writable = HttpExchange::nothing;
-            request.release();
+        over = true;
+        body.drop();
+    }
+
+    /** Drops the rest of the answer. The client sees that it is incomplete. */
+    void reset() {
+        if (!isClosed) {
+            output.reset();
+            close();
+        }
+    }
+
+    /** The socket has taken the whole answer, or the client is gone. */
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            ticket.close();
+            letGo();
+            onClose.run();
         }
     }
 }

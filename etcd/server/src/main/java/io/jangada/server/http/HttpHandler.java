@@ -1,104 +1,231 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.transport.ClientChannel;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 connection. It answers the requests one after the other, in their order. A request waits until the client has read enough of
- * the earlier answers. While requests wait, the handler stops reading. So the queue holds at most the requests of one read. Belongs to the
- * connection's loop.
+ * One HTTP/1.1 connection. It serves one request at a time, from its headers until the socket has taken its answer. The handler stops
+ * reading while a body waits for its turn, and while later requests wait. So the queue holds at most the requests of one read. Belongs to
+ * the connection's loop.
  */
-final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implements HttpOutput {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpHandler.class);
+    private static final long LINGER_SECONDS = 2;
+    /** An estimate of the objects of a message in the queue. */
+    private static final int MESSAGE_BYTES = 256;
+    /** The codec has unfinished headers in its input, in a line buffer, and as strings. */
+    private static final int HEADER_COPIES = 3;
 
-    private final HttpAccess access;
-    private final HttpEndpoint endpoint;
-    private final Deque<FullHttpRequest> waiting = new ArrayDeque<>();
+    private final HttpPipeline http;
+    private final HttpBytes bytes;
+    private final Deque<HttpObject> waiting = new ArrayDeque<>();
+    private @Nullable ChannelHandlerContext context;
     private @Nullable HttpExchange current;
+    /** Counts the bytes that belong to no call yet; null until there are any. */
+    private @Nullable Ticket buffers;
+    private boolean hasDecoded;
+    private long undecodedBytes;
+    /** The codec's line buffer never shrinks, so the longest headers count until the connection closes. */
+    private long undecodedBytesMax;
 
-    /**
-     * The handler for one connection.
-     *
-     * @param endpoint answers its requests
-     */
-    HttpHandler(HttpAccess access, HttpEndpoint endpoint) {
-        this.access = access;
-        this.endpoint = endpoint;
+    /** The handler for the connection of {@code bytes}. */
+    HttpHandler(HttpPipeline http, HttpBytes bytes) {
+        this.http = http;
+        this.bytes = bytes;
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (current == null && waiting.isEmpty() && context.channel().isWritable()) {
-            answer(context, request.retain());
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        bytes.onRead(this::countUndecoded);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ignored, HttpObject message) {
+        hasDecoded = true;
+        if (waiting.isEmpty() && takesMessages()) {
+            receive(message);
         } else {
-            waiting.add(request.retain());
-            context.channel().config().setAutoRead(false);
+            waiting.add(ReferenceCountUtil.retain(message));
+            hold(bytesOf(message));
         }
+        adjustReading();
     }
 
-    private void answer(ChannelHandlerContext context, FullHttpRequest request) {
-        HttpExchange exchange = new HttpExchange(new HttpOutput.Connection(context), request,
-                access.answer(request.headers()), () -> {
-                    current = null;
-                    next(context);
-                });
-        current = exchange;
-        access.pass(exchange, endpoint);
+    private boolean takesMessages() {
+        return current == null || !current.hasArrived();
     }
 
-    /* Runs as a separate task: a hundred requests that arrive at once would otherwise nest a hundred calls. */
-    private void next(ChannelHandlerContext context) {
-        if (waiting.isEmpty()) {
+    private void receive(HttpObject message) {
+        if (current == null && message instanceof HttpRequest head) {
+            current = new HttpExchange(http, this, head);
+            bytes.writeFor(current.ticket());
+            begin(current);
+        }
+        HttpExchange exchange = current;
+        if (exchange == null) {
             return;
         }
-        context.executor().execute(() -> {
-            if (current != null || waiting.isEmpty() || !context.channel().isWritable()) {
-                return;
+        if (message instanceof HttpContent content) {
+            exchange.receive(content.content());
+        }
+        if (message.decoderResult().isFailure()) {
+            exchange.request().setDecoderResult(message.decoderResult());
+            exchange.arrived();
+        } else if (message instanceof LastHttpContent) {
+            exchange.arrived();
+        }
+    }
+
+    private void begin(HttpExchange exchange) {
+        HttpRequest head = exchange.request();
+        exchange.expectBody();
+        if (exchange.isOver() || !head.headers().contains(HttpHeaderNames.EXPECT)) {
+            return;
+        }
+        if (HttpUtil.is100ContinueExpected(head)) {
+            var ignored = context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        } else if (head.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
+            exchange.send(HttpResponseStatus.EXPECTATION_FAILED, HttpExchange.TEXT, "");
+        }
+    }
+
+    @Override
+    public void resume() {
+        while (!waiting.isEmpty() && takesMessages()) {
+            HttpObject message = waiting.remove();
+            hold(-bytesOf(message));
+            try {
+                receive(message);
+            } finally {
+                ReferenceCountUtil.release(message);
             }
-            FullHttpRequest request = waiting.remove();
-            if (waiting.isEmpty()) {
-                context.channel().config().setAutoRead(true);
+        }
+        adjustReading();
+    }
+
+    private void adjustReading() {
+        context().channel().config().setAutoRead(waiting.isEmpty() && (current == null || !current.isWaiting()));
+    }
+
+    private void countUndecoded(int readBytes) {
+        undecodedBytes = hasDecoded ? 0 : undecodedBytes + readBytes;
+        hasDecoded = false;
+        if (undecodedBytes > undecodedBytesMax) {
+            hold((undecodedBytes - undecodedBytesMax) * HEADER_COPIES);
+            undecodedBytesMax = undecodedBytes;
+        }
+    }
+
+    private void hold(long more) {
+        if (buffers == null) {
+            buffers = ClientChannel.openBuffers(context().channel());
+        }
+        buffers.hold(more);
+    }
+
+    private static long bytesOf(HttpObject message) {
+        return MESSAGE_BYTES + (message instanceof HttpRequest head ? HttpExchange.bytesOf(head) : 0)
+                + (message instanceof HttpContent content ? content.content().readableBytes() : 0);
+    }
+
+    @Override
+    public ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public ChannelFuture write(HttpObject part) {
+        HttpExchange exchange = Objects.requireNonNull(current);
+        return context().writeAndFlush(part).addListener(done -> {
+            if (!done.isSuccess()) {
+                exceptionCaught(context(), done.cause());
+            } else if (part instanceof LastHttpContent) {
+                answered(exchange);
             }
-            answer(context, request);
         });
     }
 
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        HttpExchange exchange = current;
-        if (exchange == null) {
-            next(context);
-        } else if (context.channel().isWritable()) {
-            exchange.becameWritable();
+    private void answered(HttpExchange exchange) {
+        exchange.close();
+        if (!exchange.hasArrived()) {
+            linger();
+        } else if (!exchange.keepsAlive()) {
+            var ignored = context().close();
+        } else {
+            current = null;
+            if (!context().channel().config().isAutoRead()) {
+                exchange.later(this::resume); // Otherwise a hundred requests that arrive at once would nest a hundred calls.
+            }
         }
-        context.fireChannelWritabilityChanged();
+    }
+
+    /* The client still sends its request. If the member closed the connection now, a reset would destroy the answer. */
+    private void linger() {
+        Channel channel = context().channel();
+        channel.config().setAutoRead(true);
+        if (channel instanceof DuplexChannel duplex && channel.pipeline().get(SslHandler.class) == null) {
+            var ignored = duplex.shutdownOutput();
+        }
+        Future<?> timer = channel.eventLoop().schedule(() -> {
+            var ignored = channel.close();
+        }, LINGER_SECONDS, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(closed -> timer.cancel(false));
+    }
+
+    /* Closes below TLS, which would first wait for the client to read. */
+    @Override
+    public void reset() {
+        if (context().channel().isOpen()) {
+            var ignored = context().pipeline().firstContext().close();
+        }
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        HttpExchange exchange = current;
-        if (exchange != null) {
-            exchange.goneAway();
-        }
-        waiting.forEach(FullHttpRequest::release);
+    public void channelInactive(ChannelHandlerContext closed) {
+        waiting.forEach(ReferenceCountUtil::release);
         waiting.clear();
-        context.fireChannelInactive();
+        if (current != null) {
+            current.close();
+        }
+        closed.fireChannelInactive();
     }
 
-    /* An IOException only means that the client has disconnected. */
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (!(cause instanceof IOException)) {
+    public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
+        if (cause instanceof IOException || cause instanceof CorruptedWebSocketFrameException || cause.getCause() instanceof SSLException) {
+            LOGGER.debug("connection failed from={}", failed.channel().remoteAddress(), cause);
+        } else {
             LOGGER.warn("request failed unexpectedly", cause);
         }
-        var ignored = context.close();
+        reset();
     }
 }

@@ -7,8 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.time.Duration;
 import java.util.List;
@@ -38,14 +39,9 @@ public final class HttpPipeline {
         return bodyBytesMax;
     }
 
-    /**
-     * Creates the exchange for a request.
-     *
-     * @param output receives the answer
-     * @param ended runs after the answer
-     */
-    HttpExchange exchange(HttpOutput output, FullHttpRequest request, Runnable ended) {
-        return new HttpExchange(output, request, access.answer(request.headers()), ended);
+    /** The headers that each answer to {@code request} has. */
+    HttpHeaders answerHeaders(HttpRequest request) {
+        return access.answer(request.headers());
     }
 
     /** Answers {@code exchange}, now or later. */
@@ -63,8 +59,8 @@ public final class HttpPipeline {
         }
         HttpServerCodec codec = new HttpServerCodec(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX));
-        context.pipeline().addLast(codec, new StalledRequests(stallTimeout),
-                new BoundedBody(bodyBytesMax), new HttpHandler(access, endpoint));
+        HttpBytes bytes = new HttpBytes();
+        context.pipeline().addLast(bytes, codec, new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
     }
 
     /** Sets up connections on a port for HTTP only, with TLS. */

@@ -2,52 +2,41 @@
 package io.jangada.server.http;
 
 import io.grpc.Status;
+import io.jangada.server.internal.transport.JsonSink;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
 
-/** An answer over HTTP: a single JSON text, or one line for each message, sent without a delay. */
-final class LinesSink implements GatewaySink {
-    private final HttpExchange exchange;
-    private boolean hasBegun;
-
-    LinesSink(HttpExchange exchange) {
-        this.exchange = exchange;
+/**
+ * An answer over HTTP: a single JSON text, or one line for each message, sent without a delay. Each line is one chunk, since a client may
+ * parse each chunk by itself.
+ */
+record LinesSink(HttpExchange exchange, GatewayRoute route) implements JsonSink {
+    @Override
+    public ChannelFuture message(ByteBuf json) {
+        return exchange.piece(json.writeByte('\n'));
     }
 
     @Override
-    public boolean isWritable() {
-        return exchange.isWritable();
-    }
-
-    @Override
-    public void message(String json) {
-        begin();
-        exchange.piece(json + "\n");
-    }
-
-    private void begin() {
-        if (!hasBegun) {
-            hasBegun = true;
-            exchange.begin(HttpResponseStatus.OK, HttpExchange.JSON);
+    public ChannelFuture part(ByteBuf json) {
+        if (!exchange.hasBegun()) {
+            exchange.output().longAnswerBegins();
         }
+        return exchange.piece(json);
     }
 
     @Override
-    public void part(String json, CompletableFuture<@Nullable Void> taken) {
-        begin();
-        exchange.piece(json, taken);
+    public void only(ByteBuf json) {
+        exchange.sendCounted(HttpResponseStatus.OK, HttpExchange.JSON, json);
     }
 
     @Override
-    public void only(String json) {
-        exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, json);
-    }
-
-    @Override
-    public void failed(Status status, String json) {
-        if (hasBegun) {
-            exchange.piece(json + "\n");
+    public void failed(Status status) {
+        String json = route.error(status);
+        if (exchange.hasBegun()) {
+            var ignored = exchange.piece(Unpooled.copiedBuffer(json + "\n", StandardCharsets.UTF_8));
             exchange.end();
         } else {
             exchange.send(GatewayError.httpStatus(status.getCode()), HttpExchange.JSON, json);
@@ -56,10 +45,15 @@ final class LinesSink implements GatewaySink {
 
     @Override
     public void end() {
-        if (hasBegun) {
+        if (exchange.hasBegun()) {
             exchange.end();
         } else {
-            exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, "");
+            only(Unpooled.EMPTY_BUFFER);
         }
+    }
+
+    @Override
+    public void reset() {
+        exchange.reset();
     }
 }

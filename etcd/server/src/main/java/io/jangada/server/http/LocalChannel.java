@@ -2,7 +2,6 @@
 package io.jangada.server.http;
 
 import com.google.protobuf.Message;
-import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
@@ -18,25 +17,38 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LocalChannel implements AutoCloseable {
     private final GatedRegistry registry;
     private final Services services;
-    private final ResponseBudget budget;
     private final Set<LocalCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
     /**
      * A channel to {@code services}.
      *
      * @param tracers observe the calls
-     * @param budget limits the memory for answers
      */
-    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers,
-            ResponseBudget budget) {
+    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers) {
         this.registry = services;
         this.services = new Services(services, tracers);
-        this.budget = budget;
     }
 
-    /** A channel to {@code services}, whose calls and bytes count in {@code metrics}. */
+    /**
+     * A channel to {@code services}.
+     *
+     * @deprecated the channel needs no budget: a call lasts until its long answer is sent, so the budget's interceptor counts that answer
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers, ResponseBudget budget) {
+        this(services, tracers);
+    }
+
+    /**
+     * A channel to {@code services}, whose calls and bytes count in {@code metrics}.
+     *
+     * @deprecated the channel needs no budget
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public LocalChannel(GatedRegistry services, ServerMetrics metrics, ResponseBudget budget) {
-        this(services, metrics.grpc(), budget);
+        this(services, metrics.grpc());
     }
 
     /** Runs {@code action} when the services are available: now, or later on the thread that opens them. */
@@ -49,17 +61,11 @@ public final class LocalChannel implements AutoCloseable {
         registry.forget(action);
     }
 
-    ResponseBudget budget() {
-        return budget;
-    }
-
-    /** Starts a call, and asks for its first answer. On the loop of {@code origin}. */
-    LocalCall<?, ?> call(MethodDescriptor<Message, Message> method, LocalCall.Origin origin,
-            ClientCall.Listener<Message> caller) {
-        LocalCall<?, ?> call = LocalCall.start(services, method, origin, caller);
+    /** Starts a call. On the loop of {@code origin}. */
+    LocalCall<?, ?> call(MethodDescriptor<Message, Message> method, LocalCall.Origin origin) {
+        LocalCall<?, ?> call = LocalCall.start(services, method, origin);
         open.add(call);
         call.whenOver(() -> open.remove(call));
-        call.askForAnswer();
         return call;
     }
 

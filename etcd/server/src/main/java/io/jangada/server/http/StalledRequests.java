@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleState;
@@ -20,6 +21,7 @@ final class StalledRequests extends IdleStateHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(StalledRequests.class);
 
     private boolean isReceiving;
+    private int waitingWrites;
 
     /** Closes the connection after {@code timeout} without a byte; for an answer, after twice that time. 0 stands for never. */
     StalledRequests(Duration timeout) {
@@ -37,11 +39,24 @@ final class StalledRequests extends IdleStateHandler {
         super.channelRead(context, message);
     }
 
+    /* The time in which the member did not read is not the client's fault. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        resetReadTimeout();
+        context.read();
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+        waitingWrites++;
+        super.write(context, message, promise.unvoid().addListener(done -> waitingWrites--));
+    }
+
     @Override
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
         boolean isStalled = event.state() == IdleState.READER_IDLE
                 ? isReceiving && context.channel().config().isAutoRead()
-                : !event.isFirst() && !context.channel().isWritable(); // Netty may report the first timeout although the client reads.
+                : !event.isFirst() && waitingWrites > 0; // Netty may report the first timeout although the client reads.
         if (isStalled) {
             LOGGER.warn("connection of a stalled client closed from={} reason=\"{}\"",
                     context.channel().remoteAddress(),

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class ResponseBudgetTest {
     private static final int BYTES_MAX = 100_000;
     private static final RangeResponse LARGE = answer(60_000);

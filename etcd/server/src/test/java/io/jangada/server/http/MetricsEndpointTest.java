@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class MetricsEndpointTest {
     /** The status, if the answer comes at once. */
     private static Optional<HttpResponseStatus> scrape(MetricsEndpoint endpoint) {
         var connection = new EmbeddedChannel(
-                new HttpHandler(new HttpAccess(HttpConfig.DEFAULT), endpoint));
+                new HttpHandler(new HttpPipeline(new HttpAccess(HttpConfig.DEFAULT), endpoint, 0, Duration.ZERO), new HttpBytes()));
         connection.writeInbound(
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/metrics"));
         return Optional.<HttpResponse>ofNullable(connection.readOutbound())

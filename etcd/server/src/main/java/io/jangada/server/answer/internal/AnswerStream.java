@@ -54,7 +54,7 @@ public final class AnswerStream<T extends Message> {
         out.onCompleted();
     }
 
-    /** Drops the messages that wait for the client; a normal end would wait behind them. Does nothing for a call of the JSON API. */
+    /** Drops the messages that wait for the client; a normal end would wait behind them. */
     public void reset() {
         if (transport != null) {
             transport.reset();

@@ -9,7 +9,6 @@ import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.console.Console;
 import io.jangada.server.grpc.GatedRegistry;
-import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
 import io.jangada.server.internal.Loggers;
@@ -39,9 +38,8 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         GatedRegistry registry = new GatedRegistry();
         Console console = new Console(config.http(), metrics);
         LongAnswers answers = new LongAnswers(new SecureRandom(), metrics::sent);
-        ResponseBudget budget = new ResponseBudget(config.limits().responseBytesMax());
         HttpSite site = new HttpSite(config, shared.options(), shared.member(), metrics,
-                new LocalChannel(registry, metrics, budget),
+                new LocalChannel(registry, metrics.grpc()),
                 Optional.of(console).filter(Console::isOn));
         ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(),
                 config.tls().users() == TlsConfig.CertificateUse.USER);

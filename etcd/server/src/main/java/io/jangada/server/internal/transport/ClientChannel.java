@@ -75,6 +75,19 @@ public final class ClientChannel {
         return ticket;
     }
 
+    /** Opens a ticket for bytes on {@code channel} that belong to no call yet. It closes with the connection, and a refusal closes that. */
+    public static Ticket openBuffers(Channel channel) {
+        ClientChannel client = channel.attr(KEY).get();
+        if (client == null) {
+            return Ticket.UNSCHEDULED;
+        }
+        Ticket ticket = client.scheduler.openConnection(client.name, channel, () -> client.later(() -> {
+            var ignored = channel.close();
+        }));
+        channel.closeFuture().addListener(closed -> ticket.close());
+        return ticket;
+    }
+
     private ClientName nameFor(Metadata headers) {
         if (!hasHadCall) {
             hasHadCall = true;

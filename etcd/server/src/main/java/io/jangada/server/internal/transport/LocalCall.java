@@ -3,115 +3,115 @@ package io.jangada.server.internal.transport;
 
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
-import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.jangada.server.answer.LongAnswers;
+import io.grpc.StatusException;
+import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.internal.ConsoleCertificate;
+import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
-import java.net.SocketAddress;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import io.jangada.server.internal.scheduler.Turn;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call from within this process, whose messages are not encoded. The caller uses the public methods of this class on the loop, and gets
- * its events there. The service is ready only while the caller has asked for an answer.
+ * A call of the JSON API. To its service it looks like a call of gRPC. The thread that answers prints the responses, so that the ticket
+ * counts their text while the service still has its turn. Only a long response is printed later, by {@link JsonParts}.
+ *
+ * <p>The caller uses this class on the loop. It owns the ticket, and closes it after the last byte.
  */
-public final class LocalCall<A, B> extends ServedCall<A, B> {
+public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
+    /** A method's only response is printed as a whole if its encoding is no longer. */
+    private static final int WHOLE_BYTES_MAX = 64 << 10;
+
     private final MethodDescriptor<Message, Message> callersMethod;
-    private final ClientCall.Listener<Message> caller;
-    private final Queue<Message> requests = new ArrayDeque<>();
-    private final Queue<Message> answers = new ArrayDeque<>();
-    /** The answers that the caller has asked for, minus those that the service has sent. */
-    private final AtomicInteger room = new AtomicInteger();
-    private int wantedAnswers;
-    private boolean hasLastRequest;
-    /** Ends the call after the waiting answers; null until the service has closed it. */
-    private @Nullable Runnable ending;
-    /** Belongs to the thread that answers. */
+    private final EventExecutor loop;
+    private final Requests requests;
+    private final JsonSink sink;
+    /** The text of a streamed answer that the socket has not taken yet. */
+    private final AtomicLong waitingBytes = new AtomicLong();
+    /** Written while the call starts. */
+    private int readyBytes = Lane.SMALL_BYTES_MAX;
+    private boolean isInResponse;
+    // These belong to the thread that answers.
+    private @Nullable Message heldMessage;
+    private @Nullable LongAnswer longAnswer;
     private int sent;
+
+    /** The requests of a client. Belongs to the loop. */
+    public interface Requests {
+        /**
+         * Takes the next request; null if none has arrived.
+         *
+         * @throws StatusException if it is malformed or too large
+         */
+        @Nullable
+        Message take() throws StatusException;
+
+        /** Whether the client has sent its last request, and all are taken. */
+        boolean areOver();
+    }
 
     /**
      * The client for which this process makes a call.
      *
-     * @param address its remote address
-     * @param loop owns the call
-     * @param lifetime makes the call's context from a root; {@code loop} must run the timer of a deadline
+     * @param channel its connection, whose loop owns the call
+     * @param timeoutNanos 0 for a call without a deadline
      */
-    public record Origin(Metadata metadata, @Nullable SocketAddress address, Executor loop,
-            Function<Context, Context.CancellableContext> lifetime) {}
-
-    private LocalCall(Services services, ServerMethodDefinition<A, B> method,
-            MethodDescriptor<Message, Message> callersMethod, Origin origin,
-            ClientCall.Listener<Message> caller) {
-        super(method,
-                Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.address)
-                        .build(),
-                origin.loop,
-                services.tracer(callersMethod, origin.metadata),
-                origin.lifetime.apply(services.root()));
-        this.callersMethod = callersMethod;
-        this.caller = caller;
-    }
-
-    /** Starts a call. {@code caller} gets no event before this method has returned. */
-    public static LocalCall<?, ?> start(Services services,
-            MethodDescriptor<Message, Message> method, Origin origin,
-            ClientCall.Listener<Message> caller) {
-        LocalCall<?, ?> call = new LocalCall<>(services,
-                withoutPort(services.method(method.getFullMethodName())), method, origin, caller);
-        call.start(origin.metadata, Ticket.UNSCHEDULED,
-                context -> ConsoleCertificate.told(context, origin.metadata));
-        return call;
-    }
-
-    private static <A, B> ServerMethodDefinition<A, B> withoutPort(
-            ServerMethodDefinition<A, B> method) {
-        return method.withServerCallHandler((call, headers) -> LongAnswers.withoutPort()
-                .interceptCall(call, headers, method.getServerCallHandler()));
-    }
-
-    /** Gives the service a request. */
-    public void offer(Message request) {
-        if (isOpen()) {
-            requests.add(request);
-            requestsArrived();
+    public record Origin(Channel channel, Metadata metadata, long timeoutNanos, Ticket ticket, Requests requests, JsonSink sink) {
+        private Context.CancellableContext lifetime(Context root) {
+            return timeoutNanos == 0 ? root.withCancellation() : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS, channel.eventLoop());
         }
     }
 
-    /** Whether the service has taken all requests. If not, the caller's {@code onReady} runs when it has. */
-    public boolean takesRequests() {
-        return requests.isEmpty();
+    private LocalCall(Services services, ServerMethodDefinition<A, B> method,
+            MethodDescriptor<Message, Message> callersMethod, Origin origin) {
+        super(method,
+                Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress()).build(),
+                origin.channel.eventLoop(), services.tracer(callersMethod, origin.metadata),
+                origin.lifetime(services.root()));
+        this.callersMethod = callersMethod;
+        this.loop = origin.channel.eventLoop();
+        this.requests = origin.requests;
+        this.sink = origin.sink;
     }
 
-    /** Tells the service that no request follows. */
-    public void halfClose() {
-        hasLastRequest = true;
+    /** Starts a call. The sink gets nothing before this method has returned. */
+    public static LocalCall<?, ?> start(Services services, MethodDescriptor<Message, Message> method, Origin origin) {
+        LocalCall<?, ?> call = new LocalCall<>(services, services.method(method.getFullMethodName()), method, origin);
+        call.start(origin.metadata, origin.ticket,
+                context -> ConsoleCertificate.told(context, origin.metadata).withValue(AnswerStream.TRANSPORT, call));
+        return call;
+    }
+
+    /** Tells the call that more requests have arrived. */
+    public void receive() {
         requestsArrived();
     }
 
-    /** Asks for one more answer. */
-    public void askForAnswer() {
-        later(() -> {
-            wantedAnswers++;
-            passAnswers();
-            if (room.incrementAndGet() == 1) {
-                becameReady();
-            }
-        });
-    }
-
-    /** Ends the call. The caller gets no further answer, and no status. */
+    /** Ends the call, whose client is gone. */
     public void cancel() {
         cancelled(Status.CANCELLED);
+    }
+
+    /** Ends the call, whose ticket the scheduler has closed. Nothing counts its text any more, so that text must not wait for the client. */
+    public void refused() {
+        if (isOver() || waitingBytes.get() > 0) {
+            cancelled(refusal());
+            sink.reset();
+        } else {
+            fail(refusal());
+        }
     }
 
     /** Ends the call with {@code status}. Any thread. */
@@ -119,16 +119,18 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
         later(() -> fail(status));
     }
 
+    /** Runs {@code action} when the call is over. */
+    public void whenOver(Runnable action) {
+        lifetime().addListener(over -> action.run(), Runnable::run);
+    }
+
     /* A marshaller that parses another one's stream of the same type takes the message itself. */
     @Override
     @Nullable
-    A takeRequest() {
-        Message request = requests.poll();
+    A takeRequest() throws StatusException {
+        Message request = requests.take();
         if (request == null) {
             return null;
-        }
-        if (requests.isEmpty()) {
-            later(caller::onReady);
         }
         tracer().inboundWireSize(request.getSerializedSize());
         return getMethodDescriptor().parseRequest(callersMethod.streamRequest(request));
@@ -136,7 +138,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
 
     @Override
     boolean areRequestsOver() {
-        return hasLastRequest && requests.isEmpty();
+        return requests.areOver();
     }
 
     @Override
@@ -144,56 +146,112 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
 
     @Override
     public void sendMessage(B message) {
-        if (isOpen()) {
-            Message answer = (Message) message;
-            tracer().outboundMessage(sent++);
-            tracer().outboundWireSize(answer.getSerializedSize());
-            room.decrementAndGet();
-            later(() -> {
-                answers.add(answer);
-                passAnswers();
-            });
+        if (callersMethod.getType().serverSendsOneMessage()) {
+            heldMessage = (Message) message;
+        } else if (isOpen()) {
+            sendOneOfSeveral(print((Message) message));
         }
+    }
+
+    private void sendOneOfSeveral(ByteBuf text) {
+        int bytes = text.readableBytes();
+        Turn turn = ticket().sending(text.capacity());
+        waitingBytes.addAndGet(bytes);
+        write(() -> sink.message(text).addListener(done -> {
+            turn.end();
+            long left = waitingBytes.addAndGet(-bytes);
+            if (done.isSuccess() && left < readyBytes && left + bytes >= readyBytes) {
+                becameReady();
+            }
+        }));
     }
 
     @Override
     void sendEnd(Status status, Metadata trailers) {
-        later(() -> {
-            ending = () -> {
+        Message message = heldMessage;
+        heldMessage = null;
+        if (message == null || !status.isOk()) {
+            write(() -> writeEnd(status));
+        } else if (longAnswer != null) {
+            write(inParts(message, longAnswer)::pull);
+        } else if (message.getSerializedSize() > WHOLE_BYTES_MAX) {
+            inParts(message, new JsonParts.Whole(message.toByteString())).pull();
+        } else {
+            ByteBuf text = print(message);
+            var unusedTurn = ticket().sending(text.capacity()); // It ends with the ticket.
+            write(() -> {
                 completed(status);
-                caller.onClose(status, trailers);
-            };
-            passAnswers();
+                sink.only(text);
+            });
+        }
+    }
+
+    private ByteBuf print(Message message) {
+        trace(message.getSerializedSize());
+        return JsonPrinter.print(callersMethod, message);
+    }
+
+    private JsonParts inParts(Message ofType, LongAnswer answer) {
+        trace(answer.bytes());
+        return new JsonParts(this, loop, ofType.getDescriptorForType(), answer);
+    }
+
+    private void trace(int responseBytes) {
+        tracer().outboundMessage(sent++);
+        tracer().outboundWireSize(responseBytes);
+    }
+
+    /* The text is on the heap, so a dropped task has nothing to release. A call whose ticket is closed is about to end. */
+    private void write(Runnable writing) {
+        later(() -> {
+            if (!isOver() && !ticket().isClosed()) {
+                writing.run();
+            }
         });
     }
 
-    private void passAnswers() {
-        for (; !isOver() && wantedAnswers > 0 && !answers.isEmpty(); wantedAnswers--) {
-            caller.onMessage(answers.remove());
-        }
-        if (!isOver() && answers.isEmpty() && ending != null) {
-            ending.run();
+    ChannelFuture writePart(ByteBuf text) {
+        isInResponse = true;
+        return sink.part(text);
+    }
+
+    void writeEnd(Status status) {
+        completed(status);
+        if (status.isOk()) {
+            sink.end();
+        } else {
+            sink.failed(status);
         }
     }
 
     @Override
     void sendFailure(Status status) {
-        later(() -> caller.onClose(status, new Metadata()));
+        later(isInResponse ? sink::reset : () -> sink.failed(status));
     }
 
     @Override
-    void release() {
-        requests.clear();
-        answers.clear();
+    void release() {}
+
+    @Override
+    public void replaceMessage(LongAnswer answer) {
+        longAnswer = answer;
+    }
+
+    @Override
+    public void reset() {
+        write(() -> {
+            cancelled(Status.INTERNAL);
+            sink.reset();
+        });
     }
 
     @Override
     public boolean isReady() {
-        return isOpen() && room.get() > 0;
+        return isOpen() && waitingBytes.get() < readyBytes;
     }
 
-    /** Runs {@code action} when the call is over. */
-    public void whenOver(Runnable action) {
-        lifetime().addListener(over -> action.run(), Runnable::run);
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+        readyBytes = bytes;
     }
 }
