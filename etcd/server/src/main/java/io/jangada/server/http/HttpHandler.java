@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.server.internal.transport.ClientChannel;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,19 +18,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One HTTP/1.1 connection. It serves one request at a time, from its headers until the socket has taken its answer. The handler stops
@@ -37,7 +32,6 @@ import org.slf4j.LoggerFactory;
  * the connection's loop.
  */
 final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implements HttpOutput {
-    private static final Logger LOGGER = LoggerFactory.getLogger(HttpHandler.class);
     private static final long LINGER_SECONDS = 2;
     /** An estimate of the objects of a message in the queue. */
     private static final int MESSAGE_BYTES = 256;
@@ -49,8 +43,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     private final Deque<HttpObject> waiting = new ArrayDeque<>();
     private @Nullable ChannelHandlerContext context;
     private @Nullable HttpExchange current;
-    /** Counts the bytes that belong to no call yet; null until there are any. */
-    private @Nullable Ticket buffers;
+    /** The memory that belongs to no call yet. */
+    private long heldBytes;
     private boolean hasDecoded;
     private long undecodedBytes;
     /** The codec's line buffer never shrinks, so the longest headers count until the connection closes. */
@@ -146,10 +140,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     }
 
     private void hold(long more) {
-        if (buffers == null) {
-            buffers = ClientChannel.openBuffers(context().channel());
-        }
-        buffers.hold(more);
+        heldBytes += more;
+        ClientChannel.of(context().channel()).ifPresent(client -> client.holdHeaders(Math.clamp(heldBytes, 0, Integer.MAX_VALUE)));
     }
 
     private static long bytesOf(HttpObject message) {
@@ -195,10 +187,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
         if (channel instanceof DuplexChannel duplex && channel.pipeline().get(SslHandler.class) == null) {
             var ignored = duplex.shutdownOutput();
         }
-        Future<?> timer = channel.eventLoop().schedule(() -> {
+        ChannelTimers.schedule(channel, () -> {
             var ignored = channel.close();
         }, LINGER_SECONDS, TimeUnit.SECONDS);
-        channel.closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     /* Closes below TLS, which would first wait for the client to read. */
@@ -221,11 +212,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
 
     @Override
     public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
-        if (cause instanceof IOException || cause instanceof CorruptedWebSocketFrameException || cause.getCause() instanceof SSLException) {
-            LOGGER.debug("connection failed from={}", failed.channel().remoteAddress(), cause);
-        } else {
-            LOGGER.warn("request failed unexpectedly", cause);
-        }
+        ConnectionErrors.log(failed.channel(), cause);
         reset();
     }
 }

@@ -140,7 +140,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
             passRequests();
         } catch (StatusException refused) {
             fail(refused.getStatus());
-        } catch (RuntimeException unexpected) {
+        } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn("request failed unexpectedly", unexpected);
             fail(Status.UNKNOWN.withDescription("request failed unexpectedly"));
         } finally {
@@ -167,8 +167,13 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         MethodDescriptor<A, B> called = getMethodDescriptor();
         boolean hasBegun = called.getType().clientSendsOneMessage() ? isHalfClosed : received > 0;
         boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite()
-                && !READS.contains(called.getFullMethodName());
+                && !isRead();
         return (mayHaveWritten ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).status();
+    }
+
+    /** Whether the method only reads the store. Any thread. */
+    final boolean isRead() {
+        return READS.contains(getMethodDescriptor().getFullMethodName());
     }
 
     /** Ends the call for both sides. */
@@ -200,7 +205,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
         tracer.streamClosed(status);
         try (lifetime) {
             context.run(lastEvent);
-        } catch (RuntimeException unexpected) {
+        } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn("request failed unexpectedly", unexpected);
         }
     }
