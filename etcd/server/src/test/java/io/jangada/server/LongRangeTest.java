@@ -330,6 +330,30 @@ class LongRangeTest {
         assertThat(kv.deleteRange(delete).getDeleted()).isZero();
     }
 
+    @Test
+    @Tag("thorough")
+    void longTransactionAndDeletionAreSentAsJson() throws Exception {
+        JsonFormat.Printer printer = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+        RangeRequest range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("json"))
+                .setRangeEnd(ByteString.copyFromUtf8("jsoo")).build();
+        for (int i = 0; i < 15; i++) {
+            assertThat(kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("json" + i))
+                    .setValue(ByteString.copyFrom(new byte[1 << 20])).build()).hasHeader()).isTrue();
+        }
+        TxnRequest inner = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
+                .setRequestRange(range.toBuilder().setSortOrder(SortOrder.DESCEND))).build();
+        TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(range.toBuilder().setLimit(1))).build();
+        assertThat(json("txn", printer.print(txn))).isEqualTo(printer.print(kv.txn(txn)));
+
+        RangeResponse before = range(range);
+        assertThat(json("deleterange", printer.print(DeleteRangeRequest.newBuilder().setKey(range.getKey())
+                .setRangeEnd(range.getRangeEnd()).setPrevKv(true))))
+                .isEqualTo(printer.print(DeleteRangeResponse.newBuilder()
+                        .setHeader(before.getHeader().toBuilder().setRevision(before.getHeader().getRevision() + 1))
+                        .setDeleted(before.getCount()).addAllPrevKvs(before.getKvsList())));
+    }
+
     /** An entry that needs too much memory would stop all members, again at each start. */
     @Test
     void writingTransactionMayNotReadALongRange() {
@@ -350,7 +374,11 @@ class LongRangeTest {
     }
 
     private String json(String body) throws IOException, InterruptedException {
-        return http(request("/v3/kv/range").POST(HttpRequest.BodyPublishers.ofString(body)));
+        return json("range", body);
+    }
+
+    private String json(String method, String body) throws IOException, InterruptedException {
+        return http(request("/v3/kv/" + method).POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
     private HttpRequest.Builder request(String path) {
