@@ -19,7 +19,7 @@ final class Call implements Ticket {
     /** The turns that have not ended, and the claims that wait. */
     final Set<Claim> claims = new LinkedHashSet<>(4);
     final long[] used = new long[Lane.COUNT];
-    /** The last turn that the service has got for a response; null if it has ended. */
+    /** The last turn that the service has got or resized for a response; null if it has ended. */
     @Nullable
     Claim response;
     boolean hasDroppedWrite;

@@ -119,6 +119,7 @@ public final class Scheduler {
             return null;
         }
         grant(claim);
+        use(claim);
         return claim;
     }
 
@@ -147,7 +148,11 @@ public final class Scheduler {
 
     private void grant(Claim claim) {
         begin(claim, claim.lane == Lane.LARGE_REQUESTS);
-        if (claim.lane.isResponses()) {
+    }
+
+    /* A stream may have a turn in each lane. A turn that another thread grants must not change the lane of the response being sent. */
+    private synchronized void use(Claim claim) {
+        if (claim.lane.isResponses() && claim.call.claims.contains(claim) && !claim.needsClient) {
             claim.call.response = claim;
         }
     }
@@ -204,6 +209,7 @@ public final class Scheduler {
             if (claim.call.claims.contains(claim)) {
                 queue(claim.lane).count(claim.call, amount - claim.amount);
                 claim.amount = amount;
+                use(claim);
                 giveTurns(claim);
             }
         }
@@ -241,7 +247,10 @@ public final class Scheduler {
 
     private void start(Claim claim, Claim.Wait wait) {
         try {
-            wait.executor().execute(() -> wait.work().accept(claim));
+            wait.executor().execute(() -> {
+                use(claim);
+                wait.work().accept(claim);
+            });
         } catch (RejectedExecutionException stopped) {
             synchronized (this) {
                 refuse(claim.call, claim.lane);

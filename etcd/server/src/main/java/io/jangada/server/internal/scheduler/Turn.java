@@ -6,7 +6,7 @@ package io.jangada.server.internal.scheduler;
  * lasts until its owner ends it, since a read or a proposal goes on after its call is cancelled. Thread-safe.
  */
 public interface Turn {
-    /** Corrects the amount, without a wait. Does nothing after the end. */
+    /** Corrects the amount, without a wait. A turn for responses then covers the call's next response. Does nothing after the end. */
     void resize(long amount);
 
     /** Says that the request of a turn in {@link Lane#LARGE_REQUESTS} is complete. Until then, the member waits for the client. */
