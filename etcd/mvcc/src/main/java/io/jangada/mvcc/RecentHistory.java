@@ -3,6 +3,7 @@ package io.jangada.mvcc;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * The parts of history that watchers have read most recently, each about as long as one step of
@@ -12,29 +13,19 @@ import java.util.Map;
  */
 final class RecentHistory {
     static final int SLICES_MAX = 32;
-    /**
-     * A slice that ends with a large revision can exceed the byte limit of a step. It is cached
-     * only up to this multiple of that limit.
-     */
-    private static final int STEPS_KEPT_MAX = 4;
+    /** An estimate of the objects that make up an event. */
+    private static final int EVENT_BYTES = 256;
 
     private final HistoryLimits limits;
-    /**
-     * The slices by their first revision. When the map is full, it evicts the least recently used
-     * slice.
-     */
-    private final Map<Long, HistorySlice> slices = new LinkedHashMap<>(16, 0.75F, true) {
-        private static final long serialVersionUID = 1L;
+    private final long heapBytesMax;
+    /** The slices by their first revision. The least recently used one comes first. */
+    private final SequencedMap<Long, HistorySlice> slices = new LinkedHashMap<>(16, 0.75F, true);
+    private long heapBytes;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, HistorySlice> eldest) {
-            return size() > SLICES_MAX;
-        }
-    };
-
-    /** Starts without slices; reads them in steps of {@code limits}. */
-    RecentHistory(HistoryLimits limits) {
+    /** Starts without slices; reads them in steps of {@code limits}, and keeps up to {@code heapBytesMax}. */
+    RecentHistory(HistoryLimits limits, long heapBytesMax) {
         this.limits = limits;
+        this.heapBytesMax = heapBytesMax;
     }
 
     /**
@@ -50,10 +41,19 @@ final class RecentHistory {
         HistorySlice longer = known.with(view.history(revision,
                 new HistoryLimits(limits.revisionsMax() - known.changes().size(),
                         limits.bytesMax() - known.bytes())));
-        if (longer.bytes() <= STEPS_KEPT_MAX * limits.bytesMax()) {
+        long longerBytes = heapBytes(longer);
+        if (longerBytes <= heapBytesMax) {
             slices.put(begin, longer);
+            heapBytes += longerBytes - heapBytes(known);
+            while (heapBytes > heapBytesMax || slices.size() > SLICES_MAX) {
+                heapBytes -= heapBytes(slices.pollFirstEntry().getValue());
+            }
         }
         return longer;
+    }
+
+    private static long heapBytes(HistorySlice slice) {
+        return slice.bytes() + EVENT_BYTES * slice.changes().stream().mapToLong(change -> change.events().size()).sum();
     }
 
     /**
@@ -76,5 +76,6 @@ final class RecentHistory {
 
     void clear() {
         slices.clear();
+        heapBytes = 0;
     }
 }

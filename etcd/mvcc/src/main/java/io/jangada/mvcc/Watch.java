@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** A watcher that is registered with a hub. Belongs to the hub's loop. */
@@ -21,7 +20,6 @@ public final class Watch {
     private final WatchHub hub;
     private final WatchRequest request;
     private final WatchListener listener;
-    private List<Event> gathered = new ArrayList<>();
     /**
      * The next revision to offer. While the watcher is synced, the hub's revision may be higher.
      */
@@ -55,7 +53,17 @@ public final class Watch {
 
     /** Reports that the listener takes batches again. Has no effect if it has not declined one. */
     public void resume() {
-        hub.resume(this);
+        hub.resume(this, null);
+    }
+
+    /**
+     * Like {@link #resume()}, for a listener that has reserved memory for the declined events.
+     *
+     * @param afterOffer runs as a later task of the loop, once the hub has offered these events again or has none to offer. It may not run
+     *     if the hub closes.
+     */
+    public void resume(Runnable afterOffer) {
+        hub.resume(this, afterOffer);
     }
 
     State state() {
@@ -78,53 +86,12 @@ public final class Watch {
         return event.revision() >= nextRevision && !request.suppressed().contains(event.type());
     }
 
-    /** Adds {@code event} to the next {@link #offer}. Returns whether it is the first. */
-    boolean gather(Event event) {
-        gathered.add(event);
-        return gathered.size() == 1;
-    }
-
-    /** The number of events for the next {@link #offer}. */
-    int gatheredCount() {
-        return gathered.size();
-    }
-
-    /**
-     * Offers the gathered events, in batches of whole revisions. Each batch ends once it has
-     * {@code batchBytesMax}. If the watcher declines a batch, it continues later from the batch's
-     * first revision. Returns the number of accepted events.
-     */
-    int offer(long revision, long batchBytesMax) {
-        List<Event> events = gathered;
-        gathered = new ArrayList<>();
-        int begin = 0;
-        // The listener may cancel the watcher while it handles an earlier batch.
-        while (begin < events.size() && state != State.ENDED) {
-            int end = batchEnd(events, begin, batchBytesMax);
-            nextRevisionTo(events.get(begin).revision());
-            /*
-             * Some clients resume after the revision of the last batch that they received, so a
-             * batch must not claim revisions whose events are still to come.
-             */
-            long told = end == events.size() ? revision : events.get(end - 1).revision();
-            if (!listener.offer(new WatchBatch(events.subList(begin, end), told))) {
-                return begin;
-            }
-            nextRevisionTo(events.get(end - 1).revision() + 1);
-            begin = end;
-        }
-        return begin;
-    }
-
-    private static int batchEnd(List<Event> events, int begin, long bytesMax) {
-        long bytes = 0;
-        int end = begin;
-        while (end < events.size() && (bytes < bytesMax
-                || events.get(end).revision() == events.get(end - 1).revision())) {
-            bytes += events.get(end).bytes();
-            end++;
-        }
-        return end;
+    /** Returns the number of events that the listener has taken. The watcher continues after them. */
+    int offer(WatchBatch batch) {
+        List<Event> events = batch.events();
+        int taken = listener.offerDivisible(batch);
+        nextRevisionTo(taken < events.size() ? events.get(taken).revision() : events.getLast().revision() + 1);
+        return taken;
     }
 
     void compacted(long compactRevision) {

@@ -3,9 +3,10 @@ package io.jangada.mvcc;
 
 import io.jangada.mvcc.Watch.State;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link #revision} is the last revision that the hub has offered. If a watcher's next revision
  * is higher, the watcher is synced: all its further events will come through the mailbox.
  * <li>Every other watcher reads whole revisions from history until it is synced. Watchers that need
- *     the same part share one read. History may be ahead of the mailbox; the hub then skips the
+ *     the same part share one read ({@code UnsyncedWatches}). History may be ahead of the mailbox; the hub then skips the
  *     mailbox's events before the watcher's next revision.
  * <li>If the mailbox is full, or a transaction was too large to keep the previous key-values, the
  * hub drops the mailbox's content and only notes a gap. All watchers then read the gap from
  * history.
  * <li>If a watcher declines a batch, it goes back to the start of that batch, and later reads it
  * from history.
+ * <li>If one task has too many events to offer, the heaviest watchers read theirs from history in later tasks.
  * </ol>
  */
 public final class WatchHub implements CommitListener {
@@ -38,8 +40,10 @@ public final class WatchHub implements CommitListener {
     private final WatchLimits limits;
     private final WatchIndex syncedIndex = new WatchIndex();
     private final Set<Watch> synced = new LinkedHashSet<>();
-    private final Set<Watch> unsynced = new LinkedHashSet<>();
+    private final UnsyncedWatches unsynced = new UnsyncedWatches();
     private final Set<Watch> stalled = new LinkedHashSet<>();
+    /** See {@link Watch#resume(Runnable)}. */
+    private final Map<Watch, Runnable> afterOffers = new LinkedHashMap<>();
     private final RecentHistory history;
     private final AtomicReference<@Nullable Pending> mailbox = new AtomicReference<>();
     private long revision;
@@ -72,7 +76,7 @@ public final class WatchHub implements CommitListener {
         this.store = store;
         this.loop = loop;
         this.limits = limits;
-        this.history = new RecentHistory(limits.history());
+        this.history = new RecentHistory(limits.history(), limits.pendingBytesMax() / 2);
         this.revision = store.revision();
     }
 
@@ -95,7 +99,7 @@ public final class WatchHub implements CommitListener {
 
     /** The number of watchers. */
     public int watchCount() {
-        return synced.size() + unsynced.size() + stalled.size();
+        return synced.size() + unsynced.count() + stalled.size();
     }
 
     /**
@@ -103,7 +107,7 @@ public final class WatchHub implements CommitListener {
      * batch.
      */
     public int unsyncedCount() {
-        return unsynced.size() + stalled.size();
+        return unsynced.count() + stalled.size();
     }
 
     /** The current load. Any thread. */
@@ -145,7 +149,8 @@ public final class WatchHub implements CommitListener {
      */
     public void close() {
         closed = true;
-        for (Set<Watch> watches : List.of(synced, unsynced, stalled)) {
+        afterOffers.clear();
+        for (Set<Watch> watches : List.of(synced, unsynced.all(), stalled)) {
             List.copyOf(watches).forEach(this::cancel);
         }
     }
@@ -160,13 +165,20 @@ public final class WatchHub implements CommitListener {
      * Resumes a stalled watcher. During an offer this is deferred, because the watchers' next
      * revisions are not settled yet.
      */
-    void resume(Watch watch) {
+    void resume(Watch watch, @Nullable Runnable afterOffer) {
         if (offering) {
-            loop.execute(() -> resume(watch));
+            loop.execute(() -> resume(watch, afterOffer));
         } else if (watch.state() == State.STALLED) {
             leave(watch);
-            settle(watch);
+            watch.become(State.UNSYNCED);
+            unsynced.placeResumed(watch);
+            if (afterOffer != null) {
+                afterOffers.put(watch, afterOffer);
+            }
+            scheduleCatchUp();
             publish();
+        } else if (afterOffer != null && !closed) {
+            loop.execute(afterOffer);
         }
     }
 
@@ -236,44 +248,33 @@ public final class WatchHub implements CommitListener {
             publish();
             return;
         }
-        List<Watch> concerned = new ArrayList<>();
-        List<Pending> inOrder = new ArrayList<>();
+        List<Pending> newestFirst = new ArrayList<>();
         for (Pending commit = newest; commit != null; commit = commit.earlier) {
-            inOrder.add(commit);
+            newestFirst.add(commit);
         }
-        for (Pending commit : inOrder.reversed()) {
-            gather(commit.changes, syncedIndex, concerned);
+        List<Event> events = new ArrayList<>(newest.events);
+        for (Pending commit : newestFirst.reversed()) {
+            commit.changes.forEach(change -> events.addAll(change.events()));
         }
         revision = newest.revision;
-        offer(concerned, revision);
-    }
-
-    private void offer(List<Watch> concerned, long atRevision) {
-        offering = true;
-        try {
-            for (Watch watch : concerned) {
-                int gathered = watch.gatheredCount();
-                int taken = watch.offer(atRevision, limits.batchBytesMax());
-                eventsTold += taken;
-                if (taken < gathered) {
-                    stall(watch);
-                }
-            }
-        } finally {
-            offering = false;
-        }
+        offer(new FanOut(events, revision, limits.batchBytesMax()), syncedIndex);
         publish();
     }
 
-    private static void gather(List<RevisionEvents> changes, WatchIndex index,
-            List<Watch> concerned) {
-        for (RevisionEvents change : changes) {
-            for (Event event : change.events()) {
-                index.forEach(event.keyValue().key(), watch -> {
-                    if (watch.wants(event) && watch.gather(event)) {
-                        concerned.add(watch);
-                    }
-                });
+    private void offer(FanOut fanOut, WatchIndex index) {
+        offering = true;
+        try {
+            fanOut.offerTo(index);
+        } finally {
+            offering = false;
+        }
+        eventsTold += fanOut.takenCount();
+        fanOut.declined().forEach(this::stall);
+        for (Watch watch : fanOut.postponed()) {
+            if (watch.state() == State.SYNCED) {
+                moveTo(watch, watch.nextRevision());
+            } else if (watch.state() == State.UNSYNCED) {
+                unsynced.place(watch);
             }
         }
     }
@@ -283,119 +284,72 @@ public final class WatchHub implements CommitListener {
         long before = revision;
         revision = toRevision;
         for (Watch watch : List.copyOf(synced)) {
-            leave(watch);
-            watch.nextRevisionTo(before + 1);
-            settle(watch);
+            moveTo(watch, before + 1);
         }
     }
 
     private void catchUp() {
         catchUpScheduled = false;
-        if (unsynced.isEmpty()) {
+        if (unsynced.count() == 0) {
             return; // The last watcher may have left meanwhile, and the store may be closed.
         }
         try (ReadView view = store.view()) {
-            endLate(view.compactRevision());
-            if (!unsynced.isEmpty()) {
-                long from = unsynced.iterator().next().nextRevision();
-                catchUp(history.at(from, view), view);
+            Watch first = unsynced.beginStep(revision);
+            if (first.nextRevision() < view.compactRevision()) {
+                endLate(first, view.compactRevision());
+            } else {
+                catchUp(first, view);
             }
         }
+        unsynced.endStep();
+        publish();
         scheduleCatchUp();
     }
 
-    /** The watchers that catch up next. */
-    private List<Watch> first() {
-        List<Watch> first = new ArrayList<>();
-        Iterator<Watch> all = unsynced.iterator();
-        while (all.hasNext() && first.size() < limits.watchersPerStep()) {
-            first.add(all.next());
-        }
-        return first;
-    }
-
-    private void endLate(long compactRevision) {
-        for (Watch watch : first()) {
-            if (watch.state() != State.ENDED && watch.nextRevision() < compactRevision) {
+    private void endLate(Watch first, long compactRevision) {
+        for (Watch watch : unsynced.sharing(first, compactRevision, limits.watchersPerStep())) {
+            if (watch.state() != State.ENDED) {
                 cancel(watch);
                 watch.compacted(compactRevision);
             }
         }
     }
 
-    /** Offers {@code slice} to the watchers that need a part of it. */
-    private void catchUp(HistorySlice slice, ReadView view) {
-        long from = Long.MAX_VALUE;
-        List<Watch> group = new ArrayList<>();
+    /** Offers the next slice of history to {@code first}, and to the watchers that need a part of it. */
+    private void catchUp(Watch first, ReadView view) {
+        HistorySlice slice = history.at(first.nextRevision(), view);
+        Set<Watch> group = unsynced.sharing(first, slice.nextRevision(), limits.watchersPerStep());
+        FanOut fanOut = gather(slice, first.nextRevision(), new PreviousValues(group, view, limits.previousBytesMax()));
+        group.removeIf(watch -> !watch.equals(first) && watch.nextRevision() > fanOut.revision());
         WatchIndex index = new WatchIndex();
-        for (Watch watch : first()) {
-            long next = watch.nextRevision();
-            if (next >= slice.fromRevision() && next < slice.nextRevision()) {
-                from = Math.min(from, next);
-                group.add(watch);
-                index.add(watch);
-            }
-        }
-        List<Watch> concerned = new ArrayList<>();
-        long next = gather(slice, from, index, view, concerned);
-        offer(concerned, next - 1);
+        group.forEach(index::add);
+        offer(fanOut, index);
+        fanOut.postponed().forEach(group::remove);
         for (Watch watch : group) {
             if (watch.state() == State.UNSYNCED) {
-                leave(watch);
-                watch.nextRevisionTo(next);
-                settle(watch);
+                moveTo(watch, fanOut.revision() + 1);
             }
         }
-        publish();
     }
 
-    /**
-     * Gathers the events of {@code slice}, and returns the first revision not gathered. It may stop
-     * early, because even a short slice can have large previous key-values.
-     */
-    private long gather(HistorySlice slice, long from, WatchIndex index, ReadView view,
-            List<Watch> concerned) {
-        long bytes = 0;
+    /** Gathers the events of {@code slice}. It may stop early, because even a short slice can have large previous key-values. */
+    private FanOut gather(HistorySlice slice, long fromRevision, PreviousValues previous) {
+        List<Event> events = new ArrayList<>();
         for (RevisionEvents change : slice.changes()) {
-            if (change.revision() < from) {
-                continue;
+            if (previous.bytes() >= limits.history().bytesMax()) {
+                return new FanOut(events, change.revision() - 1, limits.batchBytesMax());
             }
-            if (bytes >= limits.history().bytesMax()) {
-                return change.revision();
+            if (change.revision() >= fromRevision) {
+                previous.complete(change, events);
             }
-            bytes += gather(change, index, view, concerned);
         }
-        return slice.nextRevision();
+        return new FanOut(events, slice.nextRevision() - 1, limits.batchBytesMax());
     }
 
-    /**
-     * Reads the previous key-values for watchers that have requested them. Returns the size of the
-     * requested events.
-     */
-    private long gather(RevisionEvents change, WatchIndex index, ReadView view,
-            List<Watch> concerned) {
-        long bytes = 0;
-        for (Event event : change.events()) {
-            List<Watch> wanting = new ArrayList<>();
-            index.forEach(event.keyValue().key(), watch -> {
-                if (watch.wants(event)) {
-                    wanting.add(watch);
-                }
-            });
-            if (wanting.isEmpty()) {
-                continue;
-            }
-            boolean tellsPrevious = bytes < limits.previousBytesMax()
-                    && wanting.stream().anyMatch(watch -> watch.request().withPrevious());
-            Event told = tellsPrevious ? event.withPrevious(view.before(event)) : event;
-            bytes += told.bytes();
-            for (Watch watch : wanting) {
-                if (watch.gather(told)) {
-                    concerned.add(watch);
-                }
-            }
-        }
-        return bytes;
+    private void moveTo(Watch watch, long nextRevision) {
+        leave(watch);
+        watch.nextRevisionTo(nextRevision);
+        settle(watch);
     }
 
     /**
@@ -409,7 +363,7 @@ public final class WatchHub implements CommitListener {
             syncedIndex.add(watch);
         } else {
             watch.become(State.UNSYNCED);
-            unsynced.add(watch);
+            unsynced.place(watch);
             scheduleCatchUp();
         }
     }
@@ -428,7 +382,13 @@ public final class WatchHub implements CommitListener {
                 synced.remove(watch);
                 syncedIndex.remove(watch);
             }
-            case UNSYNCED -> unsynced.remove(watch);
+            case UNSYNCED -> {
+                unsynced.remove(watch);
+                Runnable afterOffer = afterOffers.remove(watch);
+                if (afterOffer != null) {
+                    loop.execute(afterOffer);
+                }
+            }
             case STALLED -> stalled.remove(watch);
             case ENDED -> {
             }
@@ -436,7 +396,7 @@ public final class WatchHub implements CommitListener {
     }
 
     private void scheduleCatchUp() {
-        if (!catchUpScheduled && !unsynced.isEmpty()) {
+        if (!catchUpScheduled && unsynced.count() > 0) {
             catchUpScheduled = true;
             loop.execute(this::catchUp);
         }

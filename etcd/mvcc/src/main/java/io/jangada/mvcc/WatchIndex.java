@@ -19,22 +19,33 @@ import org.jspecify.annotations.Nullable;
  * watchers of one key or range are visited in the order of their registration.
  */
 final class WatchIndex {
-    private final Map<ByteString, Set<Watch>> singles = new HashMap<>();
+    private final Map<ByteString, Group> singles = new HashMap<>();
     private final SplittableRandom priorities = new SplittableRandom(1);
     private @Nullable Node root;
+
+    /** The watchers of one key or range. Only the index changes the set. */
+    static final class Group {
+        final KeyRange range;
+        final Set<Watch> watches = new LinkedHashSet<>(2);
+
+        private Group(KeyRange range) {
+            this.range = range;
+        }
+    }
 
     private static final class Node {
         private final ByteString start;
         private final ByteString end;
         private final int priority;
-        private final Set<Watch> watches = new LinkedHashSet<>();
+        private final Group group;
         private ByteString endMax;
         private @Nullable Node left;
         private @Nullable Node right;
 
-        Node(ByteString start, ByteString end, int priority) {
-            this.start = start;
-            this.end = end;
+        Node(KeyRange range, int priority) {
+            this.group = new Group(range);
+            this.start = range.key();
+            this.end = range.end();
             this.priority = priority;
             this.endMax = end;
         }
@@ -53,48 +64,48 @@ final class WatchIndex {
     void add(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            singles.computeIfAbsent(range.key(), ignored -> new LinkedHashSet<>()).add(watch);
+            singles.computeIfAbsent(range.key(), ignored -> new Group(range)).watches.add(watch);
         } else if (!range.isEmpty()) {
             Node node = find(range);
             if (node == null) {
-                node = new Node(range.key(), range.end(), priorities.nextInt());
+                node = new Node(range, priorities.nextInt());
                 root = inserted(root, node);
             }
-            node.watches.add(watch);
+            node.group.watches.add(watch);
         }
     }
 
     void remove(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            singles.computeIfPresent(range.key(), (ignored, watches) -> {
-                watches.remove(watch);
-                return watches.isEmpty() ? null : watches;
+            singles.computeIfPresent(range.key(), (ignored, group) -> {
+                group.watches.remove(watch);
+                return group.watches.isEmpty() ? null : group;
             });
             return;
         }
         Node node = find(range);
-        if (node != null && node.watches.remove(watch) && node.watches.isEmpty()) {
+        if (node != null && node.group.watches.remove(watch) && node.group.watches.isEmpty()) {
             root = removed(root, node);
         }
     }
 
-    void forEach(ByteString key, Consumer<Watch> action) {
-        Set<Watch> exact = singles.get(key);
+    void forEach(ByteString key, Consumer<Group> action) {
+        Group exact = singles.get(key);
         if (exact != null) {
-            exact.forEach(action);
+            action.accept(exact);
         }
         visit(root, key, action);
     }
 
-    private static void visit(@Nullable Node node, ByteString key, Consumer<Watch> action) {
+    private static void visit(@Nullable Node node, ByteString key, Consumer<Group> action) {
         if (node == null || !isBefore(key, node.endMax)) {
             return;
         }
         visit(node.left, key, action);
         if (ByteOrder.compare(node.start, key) <= 0) {
             if (isBefore(key, node.end)) {
-                node.watches.forEach(action);
+                action.accept(node.group);
             }
             visit(node.right, key, action);
         }

@@ -9,7 +9,8 @@ package io.jangada.mvcc;
  * @param watchersPerStep the number of watchers that share one step
  * @param pendingEventsMax the number of events that may wait for the hub's loop; beyond it, all
  *     watchers catch up from history
- * @param pendingBytesMax the same limit in bytes of keys and values
+ * @param pendingBytesMax the same limit in bytes of keys and values; the parts of history that
+ *     are kept take at most half as much
  * @param batchBytesMax the size of a batch for a watcher, in bytes of keys and values; a
  *     revision is never split, so the last one may exceed it
  * @param previousBytesMax the limit for the keys and values of one revision that is read from

@@ -13,6 +13,16 @@ public interface WatchListener {
     boolean offer(WatchBatch batch);
 
     /**
+     * Takes the first revisions of a batch, and declines the rest. The hub calls this method. By default, {@link #offer} takes all or
+     * nothing.
+     *
+     * @return the number of events taken; they must be whole revisions
+     */
+    default int offerDivisible(WatchBatch batch) {
+        return offer(batch) ? batch.events().size() : 0;
+    }
+
+    /**
      * Called if the history that the watcher needs is compacted. The watcher has ended, and no more
      * calls follow.
      */

@@ -480,7 +480,7 @@ final class WatchHubTest {
             }
             ByteString key = key(random);
             List<Watch> found = new ArrayList<>();
-            index.forEach(key, found::add);
+            index.forEach(key, group -> found.addAll(group.watches));
             assertThat(found).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(watches
                     .stream().filter(w -> Model.contains(w.request().range(), key)).toList());
         }
