@@ -9,22 +9,18 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 
 /** The Watch service. Each call is one stream with any number of watchers, which run on the watch loop. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
-    /** Events get a budget of their own: the memory limit for answers, divided by this number. */
-    private static final int MEMORY_PART = 2;
-
     private final LocalMember member;
     private final WatchHub hub;
     private final EventLoop loop;
     private final AccessGuard access;
     private final WatchStreams streams = new WatchStreams();
-    private final WatchMemory memory;
-    private final LongAnswers answers;
+    private final EventMessages messages = new EventMessages();
 
     /**
      * Serves {@code member}.
@@ -32,13 +28,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
      * @param hub the source of events
      * @param loop the loop of {@code hub}
      * @param access checks the permissions of each client
-     * @param answers makes a client port reset a stream
+     * @param answers is not used
      */
     public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access,
             LongAnswers answers) {
-        this.answers = answers;
-        this.memory = new WatchMemory(loop,
-                member.config().limits().responseBytesMax() / MEMORY_PART);
         this.member = member;
         this.hub = hub;
         this.loop = loop;
@@ -60,8 +53,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
-                (ServerCallStreamObserver<WatchResponse>) out, access, streams, memory,
-                new AnswerStream<>(answers, out, WatchResponse.getDefaultInstance())::reset);
+                (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages, Ticket.current());
         return stream.requests();
     }
 

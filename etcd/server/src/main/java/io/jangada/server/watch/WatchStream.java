@@ -2,6 +2,7 @@
 package io.jangada.server.watch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.WatchCreateRequest;
@@ -15,17 +16,18 @@ import io.jangada.mvcc.WatchBatch;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.mvcc.WatchListener;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.apply.KvMessages;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,12 +42,13 @@ import org.slf4j.LoggerFactory;
  * <p>The revision in a header is never ahead of the watcher's events. Some clients resume after it, and etcd's gRPC proxy merges watchers by
  * it (etcd: watchBroadcasts.coalesce). The fragments of one answer share its header.
  */
-final class WatchStream implements WatchMemory.Holder {
+final class WatchStream {
     private static final Logger LOGGER = LoggerFactory.getLogger(WatchStream.class);
     private static final long NO_WATCH = -1;
     private static final int OVERHEAD_BYTES = 512 << 10;
-    /** A client counts as slow when so many bytes wait for it. */
-    private static final int READY_BYTES = 8 << 10;
+    /** Estimates of the objects that make up a watcher and a queued request, without their keys. */
+    static final int WATCHER_BYTES = 768;
+    private static final int REQUEST_BYTES = 256;
     /** The number of requests that are received but not yet answered. Further ones wait in the client's own buffers (etcd: ctrlStream). */
     private static final int WINDOW = 128;
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[]{0});
@@ -56,21 +59,23 @@ final class WatchStream implements WatchMemory.Holder {
     private final ServerCallStreamObserver<WatchResponse> out;
     private final AccessGuard access;
     private final WatchStreams all;
-    private final WatchMemory memory;
-    private final Runnable reset;
+    private final EventMessages messages;
+    private final Ticket ticket;
+    private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     /** The number of handled requests for which the client has not yet been allowed to send new ones. */
     private int handled;
-    /** Whether a watcher has declined events since the last time that all were resumed. */
-    private boolean declined;
+    /** Whether progress notifications wait until the client reads. */
+    private boolean isProgressDue;
     private long nextId;
     private boolean closed;
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
             ServerCallStreamObserver<WatchResponse> out, AccessGuard access,
-            WatchStreams all, WatchMemory memory, Runnable reset) {
-        this.memory = memory;
-        this.reset = reset;
+            WatchStreams all, EventMessages messages, Ticket ticket) {
+        this.messages = messages;
+        this.ticket = ticket;
+        this.turns = new EventTurns(ticket, loop, out::isReady);
         this.member = member;
         this.hub = hub;
         this.loop = loop;
@@ -78,7 +83,7 @@ final class WatchStream implements WatchMemory.Holder {
         this.access = access;
         this.all = all;
         loop.execute(this::open);
-        out.setOnReadyThreshold(READY_BYTES);
+        out.setOnReadyThreshold(EventTurns.READY_BYTES);
         out.setOnReadyHandler(() -> loop.execute(this::taken));
         out.setOnCancelHandler(() -> loop.execute(this::close));
         out.disableAutoRequest();
@@ -92,10 +97,15 @@ final class WatchStream implements WatchMemory.Holder {
             public void onNext(WatchRequest request) {
                 Caller caller = Caller.current();
                 Optional<EtcdError> refusal = AccessGuard.currentRefusal();
+                long bytes = REQUEST_BYTES + (long) request.getSerializedSize();
+                ticket.hold(bytes);
                 loop.execute(() -> {
+                    ticket.hold(-bytes);
                     handle(request, caller, refusal);
                     handled++;
-                    requestMore();
+                    if (out.isReady()) {
+                        requestMore();
+                    }
                 });
             }
 
@@ -111,7 +121,7 @@ final class WatchStream implements WatchMemory.Holder {
     }
 
     private void requestMore() {
-        if (!closed && handled > 0 && out.isReady()) {
+        if (!closed && handled > 0) {
             out.request(handled);
             handled = 0;
         }
@@ -124,7 +134,7 @@ final class WatchStream implements WatchMemory.Holder {
     }
 
     private void handle(WatchRequest request, Caller caller, Optional<EtcdError> refusal) {
-        if (closed) {
+        if (closed || ticket.isClosed()) {
             return;
         }
         switch (request.getRequestUnionCase()) {
@@ -198,6 +208,7 @@ final class WatchStream implements WatchMemory.Holder {
         long start = startRevision(request);
         Watcher watcher = new Watcher(id, request, caller, start);
         watchers.put(id, watcher);
+        ticket.hold(watcher.heapBytes());
         watcher.watch = hub.register(new io.jangada.mvcc.WatchRequest(range, start,
                 suppressed(request), request.getPrevKv()), watcher);
         write(response(id, before(start)).setCreated(true).build());
@@ -217,7 +228,7 @@ final class WatchStream implements WatchMemory.Holder {
     }
 
     private void cancel(long id) {
-        Watcher watcher = watchers.remove(id);
+        Watcher watcher = watchers.get(id);
         if (watcher != null) {
             long revision = watcher.isSynced() ? hub.revision() : before(watcher.nextRevision);
             watcher.cancel();
@@ -234,38 +245,24 @@ final class WatchStream implements WatchMemory.Holder {
 
     /** Sends the current revision to each watcher that asked for progress and has received no event since the last time. */
     void notifyProgress() {
-        List.copyOf(watchers.values()).forEach(Watcher::notifyProgress);
-    }
-
-    private void taken() {
+        isProgressDue = true;
         if (out.isReady()) {
-            memory.taken(this);
+            sendDueProgress();
         }
+    }
+
+    private void sendDueProgress() {
+        if (isProgressDue) {
+            isProgressDue = false;
+            List.copyOf(watchers.values()).forEach(Watcher::notifyProgress);
+        }
+    }
+
+    /* Events may have filled the stream again. Requests and notifications go on anyway, or a busy watcher would starve them. */
+    private void taken() {
+        turns.askIfReady();
         requestMore();
-        resume();
-    }
-
-    @Override
-    public void resume() {
-        if (declined) {
-            declined = false;
-            List.copyOf(watchers.values()).forEach(Watcher::resume);
-        }
-    }
-
-    /* The reset drops the messages that wait for the client. Calls without a client port cannot be reset, and get the error instead. */
-    @Override
-    public void cut() {
-        if (closed) {
-            return;
-        }
-        close();
-        try {
-            reset.run();
-            out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
-        } catch (RuntimeException gone) {
-            LOGGER.debug("watch stream ended", gone);
-        }
+        sendDueProgress();
     }
 
     /** Ends the watchers whose callers may no longer read their keys. */
@@ -276,10 +273,7 @@ final class WatchStream implements WatchMemory.Holder {
     private void close() {
         closed = true;
         all.remove(this);
-        memory.leave(this);
-        List<Watcher> ended = List.copyOf(watchers.values());
-        watchers.clear();
-        ended.forEach(Watcher::cancel);
+        List.copyOf(watchers.values()).forEach(Watcher::cancel);
     }
 
     /* If a write fails, the stream is over. The exception must not reach the hub, which also serves other streams. */
@@ -289,9 +283,6 @@ final class WatchStream implements WatchMemory.Holder {
         }
         try {
             out.onNext(response);
-            if (!out.isReady()) {
-                memory.hold(this, response.getSerializedSize());
-            }
         } catch (RuntimeException gone) {
             LOGGER.debug("watch stream ended", gone);
             close();
@@ -314,9 +305,14 @@ final class WatchStream implements WatchMemory.Holder {
 
         Watcher(long id, WatchCreateRequest request, Caller caller, long startRevision) {
             this.id = id;
-            this.request = request;
+            // Filters and unknown fields could take far more heap than their encoding.
+            this.request = request.toBuilder().clearFilters().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
             this.caller = caller;
             this.nextRevision = startRevision;
+        }
+
+        long heapBytes() {
+            return WATCHER_BYTES + (long) request.getSerializedSize();
         }
 
         /** Whether the caller may still read the keys. If not, ends this watcher with an error. */
@@ -330,7 +326,6 @@ final class WatchStream implements WatchMemory.Holder {
                 decidedBy = state;
                 return true;
             }
-            watchers.remove(id);
             cancel();
             write(response(id, before(nextRevision)).setCanceled(true)
                     .setCancelReason(asGo(refusal.get())).build());
@@ -338,39 +333,22 @@ final class WatchStream implements WatchMemory.Holder {
         }
 
         @Override
-        public boolean offer(WatchBatch batch) {
-            if (closed) {
-                return true;
+        public int offerDivisible(WatchBatch batch) {
+            List<io.jangada.mvcc.Event> events = batch.events();
+            if (closed || !checkPermission()) {
+                return events.size();
             }
-            boolean hasRoom = (out.isReady() || memory.allowsAhead(WatchStream.this))
-                    && memory.isFree(WatchStream.this);
-            if (!hasRoom) {
-                declined = true;
-                return false;
-            }
-            if (!checkPermission()) {
-                return true;
-            }
-            sentEvents = true;
-            nextRevision = batch.revision() + 1;
-            WatchResponse.Builder all = response(id, batch.revision());
-            for (io.jangada.mvcc.Event event : batch.events()) {
-                all.addEvents(message(event));
-            }
-            send(all.build());
-            return true;
+            return turns.send(Objects.requireNonNull(watch), events, count -> offer(
+                    count == events.size() ? batch : new WatchBatch(events.subList(0, count), events.get(count - 1).revision())));
         }
 
-        private Event message(io.jangada.mvcc.Event event) {
-            Event.Builder message = Event.newBuilder()
-                    .setType(event.type() == EventType.PUT
-                            ? Event.EventType.PUT
-                            : Event.EventType.DELETE)
-                    .setKv(KvMessages.message(event.keyValue()));
-            if (request.getPrevKv()) {
-                event.previous().map(KvMessages::message).ifPresent(message::setPrevKv);
-            }
-            return message.build();
+        /** Sends a batch that has a turn. */
+        @Override
+        public boolean offer(WatchBatch batch) {
+            sentEvents = true;
+            nextRevision = batch.revision() + 1;
+            send(response(id, batch.revision()).addAllEvents(messages.of(batch.events(), Objects.requireNonNull(watch).request())).build());
+            return true;
         }
 
         private void send(WatchResponse all) {
@@ -398,7 +376,7 @@ final class WatchStream implements WatchMemory.Holder {
 
         @Override
         public void compacted(long compactRevision) {
-            watchers.remove(id);
+            cancel();
             if (!closed) {
                 // The revision in this header is 0: the message has the revision of the compaction instead (etcd: chooseAll).
                 write(response(id, 0).setCanceled(true).setCompactRevision(compactRevision)
@@ -418,16 +396,13 @@ final class WatchStream implements WatchMemory.Holder {
             sentEvents = false;
         }
 
-        void resume() {
-            Watch present = watch;
-            if (present != null) {
-                present.resume();
-            }
-        }
-
         void cancel() {
+            if (watchers.remove(id, this)) {
+                ticket.hold(-heapBytes());
+            }
             Watch present = watch;
             if (present != null) {
+                turns.remove(present);
                 present.cancel();
             }
         }
