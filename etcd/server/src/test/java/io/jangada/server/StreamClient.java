@@ -4,6 +4,7 @@ package io.jangada.server;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The client of a stream, as its service sees it. It remembers the answers and how many requests it may send. */
 public final class StreamClient<T> extends ServerCallStreamObserver<T> {
@@ -12,6 +13,7 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
     private boolean reads = true;
     private Runnable onReady = () -> {};
     private Runnable onCancel = () -> {};
+    private Consumer<T> onAnswer = told::add;
 
     /** The answers so far; the test may change the list. */
     public List<T> told() {
@@ -32,6 +34,11 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
     public void readAgain() {
         reads = true;
         onReady.run();
+    }
+
+    /** Passes further answers to {@code receiver}, instead of remembering them. */
+    public void passAnswersTo(Consumer<T> receiver) {
+        onAnswer = receiver;
     }
 
     /** Disconnects. */
@@ -56,7 +63,7 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
 
     @Override
     public void onNext(T answer) {
-        told.add(answer);
+        onAnswer.accept(answer);
     }
 
     @Override

@@ -39,8 +39,8 @@ class StalledWatchersTest {
         assertThat(response.hasHeader()).isTrue();
     }
 
-    private static OneMember start(Path folder, int responseBytesMax) throws Exception {
-        ClientLimits limits = new ClientLimits(100, 10_000, responseBytesMax, Duration.ofMinutes(1),
+    private static OneMember start(Path folder, int responseBytesMax, Duration stallTimeout) throws Exception {
+        ClientLimits limits = new ClientLimits(100, 10_000, responseBytesMax, stallTimeout,
                 0, 0, Map.of());
         return OneMember.start(OneMember.config(folder).limits(limits).build());
     }
@@ -49,9 +49,9 @@ class StalledWatchersTest {
     @Test
     void stalledWatchersAreEndedWhenMemoryIsFullAndReadersMissNothing(@TempDir Path folder)
             throws Exception {
-        try (OneMember member = start(folder, 4 << 20)) { // Half of it is for events.
+        try (OneMember member = start(folder, 4 << 20, Duration.ofSeconds(6))) { // Two events fill a connection's share.
             List<Client> stalled = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 3; i++) {
                 stalled.add(new Client(member, 1, false));
             }
             Client reader = new Client(member, 1, true);
@@ -83,7 +83,7 @@ class StalledWatchersTest {
 
     @Test
     void watcherThatReadsAgainContinuesFromTheHistory(@TempDir Path folder) throws Exception {
-        try (OneMember member = start(folder, 64 << 20)) {
+        try (OneMember member = start(folder, 64 << 20, Duration.ofMinutes(1))) {
             Client stalled = new Client(member, 1, false);
             stalled.awaitCreated();
             for (int i = 0; i < 60; i++) {
