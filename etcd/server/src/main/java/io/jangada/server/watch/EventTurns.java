@@ -83,11 +83,14 @@ final class EventTurns {
         if (prefersLarge && large.isIdle() && large.maybeSend(all, sender)) {
             return all.count();
         }
+        EventPart first = all.bytes() <= READY_BYTES ? all : EventPart.of(watch, events, READY_BYTES);
+        if (!first.isSmall()) {
+            return 0;
+        }
         if (small.granted.containsKey(watch)) {
             return small.sendGranted(watch, events, sender);
         }
-        EventPart first = all.bytes() <= READY_BYTES ? all : EventPart.of(watch, events, READY_BYTES);
-        return ready && first.isSmall() && small.maybeSend(first, sender) ? first.count() : 0;
+        return ready && small.maybeSend(first, sender) ? first.count() : 0;
     }
 
     /** Asks for the turns of the waiting watchers, unless the client must read first. */
