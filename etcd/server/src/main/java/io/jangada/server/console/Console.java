@@ -12,6 +12,7 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.Versions;
+import io.jangada.server.error.EtcdError;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
@@ -19,6 +20,7 @@ import io.jangada.server.trace.Traces;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Console {
     private static final Status NOT_FOUND = Status.NOT_FOUND.withDescription("Not Found");
+    private static final String CLIENTS = "clients/";
 
     private final HttpConfig config;
     private final ServerMetrics metrics;
@@ -42,6 +45,8 @@ public final class Console {
 
     /** The starting thread writes it once; any thread reads it. */
     private volatile Supplier<JsonObject> health = JsonObject::new;
+    /** The starting thread writes it once; any thread reads it. */
+    private volatile Function<String, Optional<String>> clients = order -> Optional.empty();
 
     /** Receives an answer. One of its methods is called, once, by any thread. */
     public interface Answer {
@@ -97,6 +102,15 @@ public final class Console {
         health = judgement;
     }
 
+    /**
+     * Shows administrators the heaviest clients. Must be called once.
+     *
+     * @param byOrder returns the list as JSON, or nothing for an unknown order; it must not block
+     */
+    public void showClients(Function<String, Optional<String>> byOrder) {
+        clients = byOrder;
+    }
+
     private static Recent recent(Supplier<CompletableFuture<JsonObject>> source,
             LongSupplier nanos) {
         return new Recent(() -> source.get().thenApply(JsonObject::toString), nanos);
@@ -128,6 +142,13 @@ public final class Console {
                 case "cluster" -> send(open.cluster.get(), answer);
                 case "user" -> answer.json(user(caller));
                 case "election" -> send(open.election.get(), answer);
+                case String path when path.startsWith(CLIENTS) -> {
+                    if (open.access.isRoot(caller)) {
+                        clients.apply(path.substring(CLIENTS.length())).ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
+                    } else {
+                        answer.failed(EtcdError.PERMISSION_DENIED.status());
+                    }
+                }
                 default -> requests(open, caller).flatMap(shown -> shown.answer(question))
                         .ifPresentOrElse(coming -> send(coming, answer),
                                 () -> answer.failed(NOT_FOUND));

@@ -11,6 +11,7 @@ import io.jangada.server.apply.MachineTimes;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.Versions;
+import io.jangada.server.internal.scheduler.Load;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -236,6 +237,11 @@ public final class ServerMetrics {
                 .labelNames("check")
                 .callback(gauge -> levels.get().forEach((check, level) -> gauge.call(level, check)))
                 .register(registry);
+    }
+
+    /** Adds the metrics of the scheduler's lanes. Call it once. */
+    public void attachLoad(Supplier<Load> load) {
+        registry.register(new LaneMetrics(load));
     }
 
     private void raft(LocalMember member) {

@@ -32,7 +32,9 @@ public enum Check {
     /** The process runs without long pauses. */
     PAUSES("the process of the member has stood still"),
     /** All members know the same version of commands and state. */
-    VERSIONS("the members run different versions");
+    VERSIONS("the members run different versions"),
+    /** Clients get their turns soon, and none is refused. */
+    LOAD("the member makes clients wait, or refuses them");
 
     private final String general;
 

@@ -4,6 +4,8 @@ package io.jangada.server.internal.health;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.server.internal.load.RecentClients;
+import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
@@ -57,10 +59,11 @@ public final class Checkup {
      *
      * @param tls the member's TLS files for {@code clients} and {@code peers}, as far as it has them
      * @param background may block
+     * @param clients gets its ticks from the judgement
      */
     public static Checkup start(LocalMember member, RaftHost host, Map<String, TlsContexts> tls,
-            Executor background) {
-        Observation observation = new Observation(member, host);
+            Executor background, Scheduler scheduler, RecentClients clients) {
+        Observation observation = new Observation(member, host, scheduler, clients);
         Checkup checkup = new Checkup(member.loop(), background, () -> Stored.read(member, tls),
                 observation::facts, new Report(member.memberId(), List.of(), List.of()));
         member.loop().execute(() -> checkup.tick(0, observation::tick));

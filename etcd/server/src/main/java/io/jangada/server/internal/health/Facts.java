@@ -15,7 +15,7 @@ import java.util.List;
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
         QuorumFacts quorum,
         List<PeerFacts> peers, LagFacts lag, DiskFacts disk, StoreFacts store, List<TlsFacts> tls,
-        Duration pause) {
+        Duration pause, LoadFacts load) {
 
     /** The judgement. It depends on these facts alone. */
     Report judge() {
@@ -25,6 +25,7 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         found.addAll(disk.judge(name));
         found.addAll(store.judge(name));
         tls.forEach(side -> found.addAll(side.judge(name, now)));
+        found.addAll(load.judge(name));
         if (!pause.isZero()) {
             found.add(Finding.warning(Check.PAUSES,
                     "the process of " + name + " stood still for " + Spans.text(pause)

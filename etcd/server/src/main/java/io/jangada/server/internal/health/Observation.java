@@ -7,9 +7,12 @@ import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.Readiness;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
+import io.jangada.server.internal.load.RecentClients;
+import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,12 +32,16 @@ final class Observation {
     private final GroupInternals condition;
     private final Duration electionTimeout;
     private final History history;
+    private final Scheduler scheduler;
+    private final LoadHistory load;
     /** The committed entries that each follower lacked, when this member last looked as the leader. */
     private Map<Long, Long> lacking = Map.of();
 
-    Observation(LocalMember member, RaftHost host) {
+    Observation(LocalMember member, RaftHost host, Scheduler scheduler, RecentClients clients) {
         this.member = member;
         this.host = host;
+        this.scheduler = scheduler;
+        load = new LoadHistory(clients, new RefusalLog(Loggers.named("Load"), member.nanos()));
         condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
         history = new History(member.nanos(), electionTimeout);
@@ -78,7 +85,8 @@ final class Observation {
                         history.slowForce(nowNanos),
                         isWithin(condition.unreadableNanos(), UNREADABLE_MEMORY),
                         stored.setAside()),
-                stored.store(), stored.tls(), history.pause(nowNanos));
+                stored.store(), stored.tls(), history.pause(nowNanos),
+                load.observe(nowNanos, scheduler.load()));
     }
 
     /* A new leader knows nothing of a follower's log until the follower has accepted entries, or needs a snapshot. */

@@ -68,6 +68,11 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
                 check -> level(check).map(level -> level == Level.WARNING ? 1 : 2).orElse(0)));
     }
 
+    /** The report whose texts also name clients. */
+    Report forAdministrator() {
+        return new Report(member, findings.stream().map(Finding::forAdministrator).toList(), certificates);
+    }
+
     /** The report for a caller without a user. It tells no more than the metrics, which need no user either. */
     public Report levelsOnly() {
         return new Report(member, Stream.of(Check.values())

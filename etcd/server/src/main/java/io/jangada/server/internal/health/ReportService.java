@@ -2,59 +2,93 @@
 package io.jangada.server.internal.health;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.internal.load.ClientOrder;
+import io.jangada.server.internal.load.RecentClients;
+import io.jangada.server.internal.load.TopClients;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
- * Tells clients the member's {@link Report}, as JSON. etcd has no such service. A log-in needs a majority and room on the disks, so one method
- * needs no user.
+ * Tells clients the member's {@link Report} and its heaviest clients, as JSON. etcd has no such service. A log-in needs a majority and room
+ * on the disks, so one method needs no user.
  *
  * @param checkup judges the member
+ * @param clients the load of each client
  * @param hasUsers whether authentication is on
  */
-public record ReportService(Checkup checkup, BooleanSupplier hasUsers) implements BindableService {
+public record ReportService(Checkup checkup, RecentClients clients, BooleanSupplier hasUsers) {
     /** The name of the service. */
     public static final String NAME = "jangada.Health";
     /** The path at which HTTP answers like {@link #LEVELS}, even before the member serves gRPC. */
     public static final String PATH = "/health/findings";
-    /** For any user: the whole report. */
-    public static final MethodDescriptor<Empty, StringValue> FINDINGS = method("Findings");
+    /** For any user: the whole report. It names clients only to administrators. */
+    public static final MethodDescriptor<Empty, StringValue> FINDINGS = method("Findings", Empty.getDefaultInstance());
     /** For anyone: the whole report if there are no users, otherwise {@link Report#levelsOnly}. */
-    public static final MethodDescriptor<Empty, StringValue> LEVELS = method("Levels");
+    public static final MethodDescriptor<Empty, StringValue> LEVELS = method("Levels", Empty.getDefaultInstance());
+    /** For administrators: takes the label of a {@link ClientOrder}, and responds with {@link TopClients}. */
+    public static final MethodDescriptor<StringValue, StringValue> CLIENTS = method("Clients", StringValue.getDefaultInstance());
 
-    private static MethodDescriptor<Empty, StringValue> method(String name) {
-        return MethodDescriptor.<Empty, StringValue>newBuilder()
+    private static <T extends Message> MethodDescriptor<T, StringValue> method(String name, T request) {
+        return MethodDescriptor.<T, StringValue>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, name))
-                .setRequestMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+                .setRequestMarshaller(ProtoUtils.marshaller(request))
                 .setResponseMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
                 .build();
     }
 
-    @Override
-    public ServerServiceDefinition bindService() {
-        return ServerServiceDefinition.builder(NAME)
-                .addMethod(FINDINGS, ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
-                .addMethod(LEVELS, ServerCalls.asyncUnaryCall((ignored, out) -> levels(out)))
-                .build();
+    /** The gRPC service. */
+    public BindableService service(Predicate<Caller> isAdministrator) {
+        return new Methods(this, isAdministrator);
     }
 
-    void findings(StreamObserver<StringValue> out) {
-        send(checkup.fresh().thenApply(report -> report.json().toString()), out);
+    /* The registry serves a method only if the class declares one with its name. */
+    private record Methods(ReportService reports, Predicate<Caller> isAdministrator) implements BindableService {
+        @Override
+        public ServerServiceDefinition bindService() {
+            return ServerServiceDefinition.builder(NAME)
+                    .addMethod(FINDINGS, ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
+                    .addMethod(LEVELS, ServerCalls.asyncUnaryCall((ignored, out) -> levels(out)))
+                    .addMethod(CLIENTS, ServerCalls.asyncUnaryCall(this::clients))
+                    .build();
+        }
+
+        void findings(StreamObserver<StringValue> out) {
+            Caller caller = Caller.current();
+            send(reports.checkup.fresh().thenApply(report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
+                    .thenApply(report -> report.json().toString()), out);
+        }
+
+        void clients(StringValue order, StreamObserver<StringValue> out) {
+            reports.topJson(order.getValue()).ifPresentOrElse(json -> send(CompletableFuture.completedFuture(json), out),
+                    () -> out.onError(Status.INVALID_ARGUMENT.withDescription("jangada: cannot sort clients by \""
+                            + Finding.cut(order.getValue()) + "\", only by " + String.join(", ", ClientOrder.labels()))
+                            .asRuntimeException()));
+        }
+
+        void levels(StreamObserver<StringValue> out) {
+            send(reports.forAnyone(), out);
+        }
     }
 
-    void levels(StreamObserver<StringValue> out) {
-        send(forAnyone(), out);
+    /** The heaviest clients, for an administrator; empty if no {@link ClientOrder} has the label {@code order}. */
+    public Optional<String> topJson(String order) {
+        return ClientOrder.labelled(order).map(clients::top).map(TopClients::json);
     }
 
-    /** The answer to a caller without a user. */
+    /** The answer to a caller without a user. It never names a client: a port for metrics may serve it without a certificate. */
     public CompletableFuture<String> forAnyone() {
         return checkup.fresh()
                 .thenApply(report -> (hasUsers.getAsBoolean() ? report.levelsOnly() : report).json()

@@ -119,7 +119,7 @@ final class ClientServices implements AutoCloseable {
                         parts.corruption()::hashBeforeCompaction),
                 new HealthService(member), new StandbyService(member, auth),
                 new TraceService(parts.traces(), access),
-                parts.reports(),
+                parts.reports().service(access::isRoot),
                 ProtoReflectionServiceV1.newInstance());
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
         guards = List.of(

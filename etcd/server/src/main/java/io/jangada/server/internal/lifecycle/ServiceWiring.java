@@ -10,6 +10,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.console.Console;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.load.RecentClients;
 import io.jangada.server.internal.protocol.ServerQuestionHandler;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
@@ -52,10 +53,13 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
 
     /* The metrics, the console and the doctor all show this one judgement. */
     private ReportService judgeHealth() {
+        RecentClients clients = new RecentClients(shared.scheduler()::clients, group.member()::nanos);
         Checkup checkup = Checkup.start(group.member(), group.data().host(), shared.tls().opened(),
-                shared.threads().background());
-        ReportService reports = new ReportService(checkup, () -> shared.auth().state().enabled());
+                shared.threads().background(), shared.scheduler(), clients);
+        ReportService reports = new ReportService(checkup, clients, () -> shared.auth().state().enabled());
         shared.metrics().attachHealth(() -> checkup.latest().gauges());
+        shared.metrics().attachLoad(shared.scheduler()::load);
+        ports.console().showClients(reports::topJson);
         ports.console().showHealth(() -> checkup.latest().json());
         ports.site().showFindings(reports::forAnyone);
         return reports;

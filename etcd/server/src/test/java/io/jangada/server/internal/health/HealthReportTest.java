@@ -8,6 +8,8 @@ import io.jangada.network.tls.KnownCertificate;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Load;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,6 +80,8 @@ class HealthReportTest {
         certificates.add(Observed.own(name, -1));
         member.tls = List.of(new TlsFacts("peers", certificates, name));
         member.pause = Duration.ofDays(1);
+        member.load = new LoadFacts(Collections.nCopies(8, new Load.OfLane(Lane.OPEN_CALLS, 0, 1, 1, 1, 1, 1, Optional.empty())),
+                List.of(Lane.values()), true, Optional.empty());
 
         Report report = member.facts().judge();
 

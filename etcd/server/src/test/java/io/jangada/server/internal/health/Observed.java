@@ -27,10 +27,11 @@ final class Observed {
     StoreFacts store = new StoreFacts(79, 100, List.of(), NAMES);
     List<TlsFacts> tls = List.of();
     Duration pause = Duration.ZERO;
+    LoadFacts load = new LoadFacts(List.of(), List.of(), false, Optional.empty());
 
     Facts facts() {
         return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, peers, lag, disk, store,
-                tls, pause);
+                tls, pause, load);
     }
 
     static KnownCertificate own(String issuer, int daysLeft) {

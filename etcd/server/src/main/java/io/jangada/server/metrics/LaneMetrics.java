@@ -1,0 +1,54 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.metrics;
+
+import io.jangada.server.internal.load.LoadNames;
+import io.jangada.server.internal.scheduler.Load;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of the scheduler, all from one moment. Anyone may read metrics, so no label names a client. Thread-safe. */
+record LaneMetrics(Supplier<Load> source) implements MultiCollector {
+    private static final String PREFIX = "jangada_scheduler_";
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    @Override
+    public MetricSnapshots collect() {
+        Load load = source.get();
+        return MetricSnapshots.of(
+                gauge(load, "used", "The amount in use: threads in the lanes for reads, otherwise bytes.", lane -> (double) lane.used()),
+                gauge(load, "capacity", "The amount at which the lane is full.", lane -> (double) lane.capacity()),
+                gauge(load, "waiting_calls", "Calls that wait for their turn.", Load.OfLane::waiting),
+                gauge(load, "longest_wait_seconds", "The longest wait among the calls that wait now.",
+                        lane -> lane.longestWaitNanos() / NANOS_PER_SECOND),
+                total(load, "wait_seconds", "The sum of the waits that have ended.", lane -> lane.waitedNanos() / NANOS_PER_SECOND),
+                total(load, "refusals", "Calls and connections that the member refused because of load.", lane -> (double) lane.refusals()),
+                CounterSnapshot.builder().name(PREFIX + "rate_limit_refusals").help("Requests that a rate limit refused.")
+                        .dataPoint(CounterDataPointSnapshot.builder().value((double) load.rateRefusals()).build()).build());
+    }
+
+    private static MetricSnapshot gauge(Load load, String name, String help, ToDoubleFunction<Load.OfLane> figure) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(PREFIX + name).help(help);
+        load.lanes().forEach(lane -> gauge.dataPoint(
+                GaugeDataPointSnapshot.builder().labels(labels(lane)).value(figure.applyAsDouble(lane)).build()));
+        return gauge.build();
+    }
+
+    private static MetricSnapshot total(Load load, String name, String help, ToDoubleFunction<Load.OfLane> figure) {
+        CounterSnapshot.Builder total = CounterSnapshot.builder().name(PREFIX + name).help(help);
+        load.lanes().forEach(lane -> total.dataPoint(
+                CounterDataPointSnapshot.builder().labels(labels(lane)).value(figure.applyAsDouble(lane)).build()));
+        return total.build();
+    }
+
+    private static Labels labels(Load.OfLane lane) {
+        return Labels.of("lane", LoadNames.label(lane.lane()));
+    }
+}
