@@ -25,6 +25,7 @@ import io.jangada.cli.command.OptionsCommand;
 import io.jangada.cli.command.PutCommand;
 import io.jangada.cli.command.RoleCommand;
 import io.jangada.cli.command.SnapshotCommand;
+import io.jangada.cli.command.TopCommand;
 import io.jangada.cli.command.TraceCommand;
 import io.jangada.cli.command.TxnCommand;
 import io.jangada.cli.command.UserCommand;
@@ -58,7 +59,7 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     private static final List<Class<?>> OF_ETCDUTL = List.of(SnapshotCommand.class,
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
-    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
+    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class, TopCommand.class,
             BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);

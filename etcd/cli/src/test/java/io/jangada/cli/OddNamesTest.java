@@ -47,7 +47,7 @@ class OddNamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"trace get k", "doctor", "member list", "member list -w table",
         "member list -w json", "user list", "user get NAME", "user get NAME --detail", "role list",
-        "role get NAME", "get k --NAME"})
+        "role get NAME", "get k --NAME", "top", "top -w table"})
     void aNameStaysTextInAnswersAndErrors(String command) {
         assertThat(run(command)).contains(ESCAPED).doesNotContain("\u001b");
     }

@@ -3,6 +3,15 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -55,6 +64,31 @@ class RowsOfClientsIT {
         });
 
         scene.assertDiagnosed(host);
+        Scene.await("the log line", () -> scene.hasSeen("requests refused because of load"));
+    }
+
+    @Row("made requests wait")
+    void clientDoesNotReadItsResponses(Scene scene) throws Exception {
+        Host host = scene.host("m1", "--max-pending-response-bytes=8000000", "--client-stall-timeout=1h").serve();
+        host.put("key", "x".repeat(500_000));
+        ManagedChannel frozen = NettyChannelBuilder.forTarget(URI.create(host.endpoint()).getAuthority())
+                .usePlaintext().flowControlWindow(65_535).build();
+        scene.own(frozen::shutdownNow);
+        for (int i = 0; i < 20; i++) {
+            ClientCall<RangeRequest, RangeResponse> call = frozen.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.sendMessage(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+            call.halfClose();
+        }
+
+        Scene.await("a long wait", () -> {
+            scene.shows(host.attempt("doctor").output());
+            return scene.hasHappened();
+        });
+
+        scene.assertDiagnosed(host);
+        assertThat(host.attempt("top", "-w", "json", "--command-timeout=60s").output())
+                .containsPattern("\"heldBytes\":\\d{6,},\"waiting\":[1-9]");
     }
 
     @Row("etcdserver: request is too large")

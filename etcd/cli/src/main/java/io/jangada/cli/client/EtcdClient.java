@@ -151,10 +151,23 @@ public final class EtcdClient implements AutoCloseable {
 
     /** The timelines that the first member that serves keeps, as JSON; {@code kind} is {@code slow} or {@code recent}. */
     public String traces(String kind) {
-        return ClientCalls.blockingUnaryCall(channel(), TraceService.LIST,
+        return ask(channel(), TraceService.LIST, kind);
+    }
+
+    /**
+     * The heaviest clients of the member at {@code endpoint}, as JSON.
+     *
+     * @throws StatusRuntimeException if there is no answer, the user is no administrator, or the member has no such list
+     */
+    public String topClients(String endpoint, String order) {
+        return ask(channel(endpoint), ReportService.CLIENTS, order);
+    }
+
+    private String ask(Channel channel, MethodDescriptor<StringValue, StringValue> method, String request) {
+        return ClientCalls.blockingUnaryCall(channel, method,
                 CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(
                         connecting.requestTimeoutMillis(), TimeUnit.MILLISECONDS),
-                StringValue.of(kind)).getValue();
+                StringValue.of(request)).getValue();
     }
 
     /**

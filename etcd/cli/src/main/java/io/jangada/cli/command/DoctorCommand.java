@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
     "Check a cluster, or a member before it starts, and say what to do.",
     "",
     "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
-    "                             certificates, pauses, versions, clocks",
+    "                             certificates, pauses, versions, load, clocks",
     "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
     "                             data, disk, clock, open files, ports, names, certificates, cluster",
     "",
