@@ -90,6 +90,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Over 5 % of the calls to {{ $labels.instance }} fail. Run jangada doctor."
+      # Short waits are the normal way to take turns.
+      - alert: JangadaClientsWait
+        expr: jangada_scheduler_longest_wait_seconds{job=~".*jangada.*"} >= 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests to {{ $labels.instance }} wait a second or more in the lane {{ $labels.lane }}. jangada top shows the heaviest clients."
+      # etcd's Go client does not retry these, so one refusal counts.
+      - alert: JangadaClientsRefused
+        expr: increase(jangada_scheduler_refusals_total{job=~".*jangada.*"}[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has refused requests in the lane {{ $labels.lane }}. Its log names the client."
       - alert: JangadaFewOpenFilesLeft
         expr: process_open_fds{job=~".*jangada.*"} / process_max_fds > 0.8
         for: 10m
