@@ -2,7 +2,7 @@
 import {facts, fill, h, say} from "./dom.js";
 import {between, number, quantile, role, size, time, total} from "./figures.js";
 import {chartGrid} from "./charts.js";
-import {certificatesOf, findingList, healthOf, leaderOf, quotaOf, sentenceOf} from "./health.js";
+import {allFindings, certificatesOf, findingList, healthOf, leaderOf, quotaOf, sentenceOf} from "./health.js";
 
 /** @import {Cluster, ClusterEvent, Figures, Member, View} from "./types.js" */
 
@@ -81,7 +81,7 @@ export function clusterView() {
       }
       const sorted = {...cluster, members: cluster.members.toSorted((one, other) => one.name.localeCompare(other.name, "en", {numeric: true}))};
       say(sentence, sentenceOf(sorted));
-      findings.update(sorted);
+      findings.update(allFindings(sorted));
       fill(members, sorted.members.map(one => card(one, cluster, clusterBefore, member)));
       const names = new Map(cluster.members.map(one => [one.id, one.name || one.id]));
       const text = JSON.stringify(cluster.events) + [...names.values()].join();

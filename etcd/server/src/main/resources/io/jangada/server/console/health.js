@@ -31,7 +31,7 @@ function tally(findings) {
  * The findings of all members, problems first. Several members report an alarm with the same words, which count once.
  * @param {Cluster} cluster
  */
-function allFindings(cluster) {
+export function allFindings(cluster) {
   const found = cluster.members.flatMap(member => member.figures?.health ?? []);
   return [...new Map(found.map(one => [one.text, one])).values()]
     .sort((one, other) => Number(other.level === "problem") - Number(one.level === "problem"));
@@ -67,15 +67,14 @@ export function sentenceOf(cluster) {
   return `${who}; ${leads}.${verdict}`;
 }
 
-/** The list of all findings. It changes only with them, so that a command in the advice can be selected. */
+/** A list of findings. It changes only with them, so that a command in the advice can be selected. */
 export function findingList() {
   const element = h("ul", {class: "findings", "aria-label": "Findings"});
   let shown = "";
   return {
     element,
-    /** @param {Cluster} cluster */
-    update(cluster) {
-      const findings = allFindings(cluster);
+    /** @param {Finding[]} findings */
+    update(findings) {
       const text = JSON.stringify(findings);
       if (text !== shown) {
         shown = text;

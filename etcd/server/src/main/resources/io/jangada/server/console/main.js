@@ -2,6 +2,7 @@
 import {askBriefly, isLoggedIn, logout, reason, whenLoginIsNeeded} from "./api.js";
 import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
+import {clientsView} from "./clients.js";
 import {clusterView} from "./cluster.js";
 import {dataView} from "./data.js";
 import {age, role} from "./figures.js";
@@ -14,7 +15,7 @@ import {loginForm} from "./login.js";
 const oldMillis = 3000;
 
 /** @type {Record<string, [string, (context: {about: About}) => View]>} */
-const views = {flow: ["Flow", flowView], cluster: ["Cluster", clusterView], data: ["Data", dataView]};
+const views = {flow: ["Flow", flowView], cluster: ["Cluster", clusterView], data: ["Data", dataView], clients: ["Clients", clientsView]};
 const [place, standing, freshness, leave] = ["view", "standing", "age", "leave"].map(id => /** @type {HTMLElement} */ (document.getElementById(id)));
 const warning = h("p", {class: "lead warning"});
 /** @type {About | undefined} */

@@ -1,0 +1,71 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.jangada.console.JsonApi.post;
+import static io.jangada.console.Pages.SCRIPT;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.jangada.testkit.EtcdCluster;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The view of the heaviest clients, in a cluster with users. */
+@Tag("thorough")
+@Tag("browser")
+class ClientsViewTest {
+    @SuppressWarnings("NullAway.Init") // Set before all tests.
+    private static EtcdCluster cluster;
+
+    @RegisterExtension
+    final Pages pages = new Pages();
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = EtcdCluster.builder().members(1).start();
+        URI member = cluster.leader().endpoint();
+        for (String user : List.of("root", SCRIPT)) {
+            post(member, "auth/user/add", "{'name': '" + user + "', 'password': 'right'}");
+        }
+        post(member, "auth/user/grant", "{'user': 'root', 'role': 'root'}");
+        post(member, "auth/enable", "{}");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void onlyRootSeesTheClientsAndTheirNamesStayText() {
+        pages.excuse(".*status of 40[03].*");
+        Page other = openAs(SCRIPT);
+        assertThat(other.getByText("Only users with the role root see the clients.")).isVisible();
+        assertThat(other.locator("tbody tr")).hasCount(0);
+        other.evaluate("import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
+
+        Page page = openAs("root");
+        page.waitForResponse("**/console/api/clients/memory", Pages.button(page, "Memory")::click);
+
+        assertThat(page.locator("tbody")).containsText("user " + SCRIPT);
+        assertThat(page.locator("main script")).hasCount(0);
+        Pages.hasNoWordsOfJavaScript(page);
+        page.screenshot(new Page.ScreenshotOptions().setPath(Pages.PICTURES.resolve("console-clients.png")));
+        page.setViewportSize(390, 900);
+        Pages.fits(page);
+    }
+
+    private Page openAs(String user) {
+        Page page = pages.open(cluster.leader().endpoint(), "clients", 1280, ColorScheme.LIGHT);
+        page.locator(".login input").first().fill(user);
+        page.locator(".login input[type=password]").fill("right");
+        page.keyboard().press("Enter");
+        return page;
+    }
+}
