@@ -1,0 +1,66 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.overload;
+
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.GoDuration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+
+/**
+ * The settings of a run. Immutable.
+ *
+ * @param seed decides the rounds, but not the order in which the members see their requests
+ * @param time no round begins after this time, except for the first {@link Rounds#COUNT_MIN}
+ * @param memoryMib the memory limit of each member
+ * @param cpuPercent pauses between rounds keep the average CPU usage at this percentage of one core; 0 for no pauses
+ * @param isMachineBusy whether other work may stall the processes for seconds
+ * @param isSoak whether the run checks the members for {@link Growth}
+ */
+record Plan(long seed, Duration time, int memoryMib, int cpuPercent, boolean isMachineBusy,
+        boolean isSoak) {
+
+    private static final int MEMORY_MIB_MIN = 192;
+
+    static Plan of(Properties properties) throws ConfigException {
+        return new Plan(Long.parseLong(properties.getProperty("jangada.seed", "1")),
+                GoDuration.parse("jangada.load.time",
+                        properties.getProperty("jangada.load.time", "0s")),
+                atLeast(MEMORY_MIB_MIN, properties, "jangada.load.memoryMib"),
+                atLeast(0, properties, "jangada.load.cpuPercent"),
+                isBusy(properties.getProperty("jangada.load.machine", "busy")),
+                properties.containsKey("jangada.load.soak"));
+    }
+
+    private static int atLeast(int min, Properties properties, String name) {
+        String text = properties.getProperty(name, Integer.toString(min));
+        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min) {
+            throw new IllegalArgumentException(
+                    name + " must be a number of at least " + min + ", not " + text);
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static boolean isBusy(String machine) {
+        return switch (machine) {
+            case "busy" -> true;
+            case "quiet" -> false;
+            default -> throw new IllegalArgumentException(
+                    "jangada.load.machine must be busy or quiet, not " + machine);
+        };
+    }
+
+    /** The factor for the number of a heavy client's calls. More memory takes more load to fill, and the shortest run takes least. */
+    int scale() {
+        return time.isZero() ? 1 : Math.clamp(memoryMib / 256, 2, 8);
+    }
+
+    /** The flags beside those for addresses and TLS. The election timeout also sets the time after which a write times out. */
+    List<String> flags() {
+        return isMachineBusy ? List.of("--election-timeout=10000") : List.of();
+    }
+
+    long lockTtlSeconds() {
+        return isMachineBusy ? 30 : 5;
+    }
+}
