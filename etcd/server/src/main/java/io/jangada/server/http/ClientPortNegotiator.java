@@ -11,6 +11,7 @@ import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.LongAnswerWriter;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -22,6 +23,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpScheme;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -49,10 +51,12 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
 
     /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
     private static final int OVERHEAD_BYTES = 512 << 10;
-    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). */
-    private static final int METADATA_BYTES_MAX = 16 << 20;
+    /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). Netty holds several copies while it decodes them. */
+    private static final int METADATA_BYTES_MAX = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
     /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
-    private static final long OPENING_SECONDS_MAX = 120;
+    static final long OPENING_SECONDS_MAX = 120;
+    /** The default of {@code --grpc-keepalive-min-time}. */
+    private static final Duration PING_GAP_DEFAULT = Duration.ofSeconds(5);
 
     private final @Nullable HttpPipeline http;
     /** Puts TLS in front of the handler of the protocol. */
@@ -131,18 +135,27 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     public HttpListener listen(EventLoopGroup loops, Class<? extends ServerChannel> type,
             SocketAddress address, ServerConfig config, ServerStreamTracer.Factory tracers)
             throws IOException {
-        var calls = new Http2Server.Calls(new Services(services, tracers),
-                config.maxRequestBytes() + OVERHEAD_BYTES, headers,
-                new Pings.Times(config.grpcKeepaliveMinTime(), config.grpcKeepaliveInterval(),
-                        config.grpcKeepaliveTimeout()));
-        var server = new Http2Server(streamsMax, METADATA_BYTES_MAX,
-                config.limits().streamResetsMax(), stallTimeout, calls, http);
+        var served = new Services(services, tracers);
         return HttpListener.bind(loops, type, address, limit, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(opening(context -> server.addTo(context.pipeline())));
+                channel.pipeline().addLast(opening(context -> server(context.channel(), served, config).addTo(context.pipeline())));
             }
         });
+    }
+
+    private Http2Server server(Channel channel, Services served, ServerConfig config) {
+        var pings = new Pings.Times(pingGapMin(channel, config.grpcKeepaliveMinTime()), config.grpcKeepaliveInterval(),
+                config.grpcKeepaliveTimeout());
+        return new Http2Server(streamsMax, METADATA_BYTES_MAX, config.limits().streamResetsMax(), stallTimeout,
+                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, headers, pings), http);
+    }
+
+    /* If a TLS port also serves HTTP, etcd uses Go's HTTP server, which allows any ping (etcd: embed/serve.go). Clients rely on that, so
+     * such a port enforces only a time that the operator has chosen. */
+    private Duration pingGapMin(Channel channel, Duration configured) {
+        boolean etcdAllowsAny = http != null && channel.pipeline().get(SslHandler.class) != null;
+        return etcdAllowsAny && configured.equals(PING_GAP_DEFAULT) ? Duration.ZERO : configured;
     }
 
     private ChannelHandler opening(Consumer<ChannelHandlerContext> addHttp2) {
@@ -211,10 +224,9 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                     TimeUnit.SECONDS);
         }
 
-        /* A client that disconnects early is not worth a line in the log. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            close(context);
+            ConnectionErrors.close(context, cause);
         }
 
         private static void close(ChannelHandlerContext context) {
@@ -246,8 +258,12 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 close(context);
             } else if (waiting == null) {
                 waiting = () -> context.executor().execute(() -> {
-                    if (!context.isRemoved()) {
-                        speakGrpc(context);
+                    try {
+                        if (!context.isRemoved()) {
+                            speakGrpc(context);
+                        }
+                    } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
+                        ConnectionErrors.close(context, unexpected);
                     }
                 });
                 services.whenOpen(waiting);

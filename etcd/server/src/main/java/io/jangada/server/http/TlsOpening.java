@@ -3,10 +3,14 @@ package io.jangada.server.http;
 
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.internal.transport.ClientChannel;
+import io.jangada.server.internal.transport.ConnectionErrors;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -14,6 +18,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,8 +70,15 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         }
         context.pipeline().addBefore(context.name(), null, isOptional
                 ? new FirstByte(context, now)
-                : contexts.accept(now, context.channel()));
+                : newTls(now, context.channel()));
         context.channel().config().setAutoRead(true);
+    }
+
+    private SslHandler newTls(TlsContexts.Contexts now, Channel channel) {
+        SslHandler tls = contexts.accept(now, channel);
+        tls.setHandshakeTimeout(ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS); // It includes the wait for a thread.
+        ClientChannel.of(channel).ifPresent(client -> client.beginTls(tls));
+        return tls;
     }
 
     @Override
@@ -100,10 +112,9 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /* The failure of the handshake is already logged. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var ignored = context.close();
+        ConnectionErrors.close(context, cause);
     }
 
     /** Waits for the first byte, and then gives way to TLS or to the protocol itself. It passes on the bytes that it has read. */
@@ -120,9 +131,18 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         }
 
         @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            ChannelTimers.schedule(context.channel(), () -> {
+                if (!context.isRemoved()) {
+                    var ignored = context.close();
+                }
+            }, ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+
+        @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (in.getByte(in.readerIndex()) == HANDSHAKE) {
-                context.pipeline().replace(this, null, contexts.accept(now, context.channel()));
+                context.pipeline().replace(this, null, newTls(now, context.channel()));
             } else {
                 giveWay(opening);
                 context.pipeline().remove(this);
