@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.PutRequest;
 import io.jangada.testkit.EtcdCluster;
 import io.jangada.testkit.EtcdExtension;
 import io.jangada.testkit.EtcdMember;
@@ -53,6 +58,18 @@ class EtcdClusterTest {
 
             assertTrue(members.contains("\"name\":\"m3\""), members);
             assertTrue(metrics.contains("# TYPE etcd_server_proposals_applied_total gauge"), metrics);
+        }
+
+        @Test
+        void aClusterServesGrpc() {
+            ManagedChannel channel = ManagedChannelBuilder.forTarget(ETCD.cluster().leader().endpoint().getAuthority()).usePlaintext().build();
+            try {
+                PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+
+                assertTrue(KVGrpc.newBlockingStub(channel).put(put).getHeader().getRevision() > 1);
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 
