@@ -19,7 +19,7 @@ import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.admission.WriteCost;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
@@ -37,10 +37,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private final LocalMember member;
     private final Quota quota;
+    private final WaitingWrites waiting;
     private final RandomGenerator random;
     private final long ttlSecondsMin;
     private final LeaderCalls leader;
-    private final RevocationTurns revocations = new RevocationTurns();
+    private final RevocationTurns revocations;
 
     /**
      * Serves {@code member}.
@@ -52,6 +53,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             LeaderCalls leader) {
         this.member = member;
         this.quota = quota;
+        this.waiting = new WaitingWrites(member);
+        this.revocations = new RevocationTurns(waiting);
         this.random = random;
         this.leader = leader;
         long millis = 3L * member.config().electionTicks() / 2
@@ -80,14 +83,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
         LeaseGrantRequest granted = LeaseGrantRequest.newBuilder().setID(id)
                 .setTTL(Math.max(ttlSecondsMin, request.getTTL())).build();
-        member.propose(InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(),
+        new WriteCall(waiting, ScheduledCall.current(member, out)).propose(
+                InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(), WriteCost.ONE,
                 new Unary<>(out, (applied, revision) -> ((LeaseGrantResponse) applied).toBuilder()
                         .setHeader(member.header(revision)).build()));
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
-        revocations.revoke(call(out), request,
+        revocations.revoke(ScheduledCall.current(member, out), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
@@ -102,10 +106,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request,
             StreamObserver<LeaseTimeToLiveResponse> out) {
-        LeaseCall<LeaseTimeToLiveResponse> call = call(out);
+        ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.current(member, out);
         leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
             switch (answer) {
-                case LeaderAnswer.Time(OptionalLong nanos) -> call.answer((view, bytesMax) -> bytes(view, request, bytesMax), view -> timeToLive(view, request, nanos));
+                case LeaderAnswer.Time(OptionalLong nanos) -> new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax), view -> timeToLive(view, request, nanos)).begin();
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
                 case LeaderAnswer.Changed ignored -> out.onError(EtcdError.TIMEOUT.exception());
                 case LeaderAnswer.Again ignored -> out.onError(EtcdError.TIMEOUT.exception());
@@ -142,8 +146,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
-        call(out).answer((view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
-                this::leases);
+        new LeaseRead<>(ScheduledCall.current(member, out), (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
+                this::leases).begin();
     }
 
     private LeaseLeasesResponse leases(ReadView view) {
@@ -151,9 +155,5 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 .setHeader(member.header(view.revision()));
         view.leases().forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
         return response.build();
-    }
-
-    private <T> LeaseCall<T> call(StreamObserver<T> out) {
-        return new LeaseCall<>(member, Ticket.current(), out);
     }
 }

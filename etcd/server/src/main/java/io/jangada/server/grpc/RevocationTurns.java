@@ -2,81 +2,71 @@
 package io.jangada.server.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseRevokeRequest;
-import io.jangada.server.auth.Caller;
+import io.jangada.mvcc.ReadView;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.admission.Revocation;
 import io.jangada.server.internal.admission.RevocationAdmission;
+import io.jangada.server.internal.admission.WriteCost;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.member.LocalMember;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Lets the revocations of clients take turns with other writes, by the number of their keys. A revocation keeps its turn for all its
  * entries, so the end of its call does not interrupt it. Thread-safe.
+ *
+ * <p>Counting the keys needs a reader thread. A revocation that comes alone saves that, and passes as cheap.
  */
 final class RevocationTurns {
-    /** A revocation with more keys is an expensive write. */
-    private static final int CHEAP_KEYS_MAX = 32;
-    /** Revocations with this many keys in all fill a lane. Each counts as at most half of that, so it leaves room for others. */
-    private static final int LANE_KEYS = 2_000;
+    private final WaitingWrites waiting;
+    /** The ticket of the last revocation that came alone. */
+    private final AtomicReference<Ticket> uncounted = new AtomicReference<>(Ticket.UNSCHEDULED);
+    /** The number of revocations that have their turn. */
+    private final AtomicInteger runningCount = new AtomicInteger();
 
-    /** Counting needs a reader thread. One revocation at a time saves that, and passes as cheap. */
-    private final AtomicBoolean hasUncounted = new AtomicBoolean();
-
-    /** Revokes a lease for the caller that this thread serves. */
-    void revoke(LeaseCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
-        Context context = Context.current();
-        Consumer<Runnable> begin = endTurn -> context.run(
-                () -> begin(call, request, new Ending(endTurn, answer)));
-        if (!maybeBeginUncounted(call.ticket(), begin)) {
-            call.read(Lane.SHORT_READS, view -> {
-                int keys = RevocationAdmission.keyCount(view, request.getID(), LANE_KEYS / 2);
-                Lane lane = keys > CHEAP_KEYS_MAX ? Lane.LARGE_WRITES : Lane.SMALL_WRITES;
-                call.ticket().ask(lane, amount(call.ticket(), lane, keys), call.member().loop(),
-                        turn -> begin.accept(turn::end));
-            });
-        }
+    RevocationTurns(WaitingWrites waiting) {
+        this.waiting = waiting;
     }
 
-    private boolean maybeBeginUncounted(Ticket ticket, Consumer<Runnable> begin) {
-        if (hasUncounted.getAndSet(true)) {
-            return false;
-        }
-        Turn turn = ticket.maybeTake(Lane.SMALL_WRITES, amount(ticket, Lane.SMALL_WRITES, 1));
-        if (turn == null) {
-            hasUncounted.set(false);
-            return false;
-        }
-        begin.accept(() -> {
-            hasUncounted.set(false);
-            turn.end();
+    /** Must be called while the call starts. */
+    void revoke(ScheduledCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
+        InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request).build();
+        WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {
+            runningCount.incrementAndGet();
+            Revocation.begin(call.member(), caller, request, new Running(runningCount, result));
         });
-        return true;
+        if (comesAlone(call.ticket())) {
+            write.propose(entry, WriteCost.ONE, answer);
+            return;
+        }
+        ReaderTurn.ask(call, Lane.SHORT_READS, reader -> {
+            try (ReadView view = call.member().store().view()) {
+                write.propose(entry, RevocationAdmission.cost(view, request.getID()), answer);
+            }
+        });
     }
 
-    private static long amount(Ticket ticket, Lane lane, int keys) {
-        return Math.ceilDiv(ticket.capacity(lane), LANE_KEYS) * Math.max(1, keys);
+    private boolean comesAlone(Ticket ticket) {
+        Ticket last = Objects.requireNonNull(uncounted.get());
+        return (last.equals(Ticket.UNSCHEDULED) || last.isClosed()) && runningCount.get() == 0
+                && uncounted.compareAndSet(last, ticket);
     }
 
-    private static void begin(LeaseCall<?> call, LeaseRevokeRequest request, Ending answer) {
-        Unexpected.guarded(() -> Revocation.begin(call.member(), Caller.current(), request, answer), call.out()).run();
-    }
-
-    private record Ending(Runnable endTurn, LocalMember.Answer answer) implements LocalMember.Answer {
+    private record Running(AtomicInteger count, LocalMember.Answer answer) implements LocalMember.Answer {
         @Override
         public void done(MessageLite response, long revision) {
-            endTurn.run();
+            count.decrementAndGet();
             answer.done(response, revision);
         }
 
         @Override
         public void failed(EtcdError error) {
-            endTurn.run();
+            count.decrementAndGet();
             answer.failed(error);
         }
     }

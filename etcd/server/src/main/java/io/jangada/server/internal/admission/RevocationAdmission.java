@@ -31,6 +31,12 @@ public final class RevocationAdmission {
 
     private RevocationAdmission() {}
 
+    /** The cost of revoking {@code lease}. It is at most half a lane, so that other writes get in between the entries of a long revocation. */
+    public static WriteCost cost(ReadView view, long lease) {
+        int keysMax = (int) (WriteCost.LANE_ROWS / 2 / WriteCost.ofDeleted(1).rows());
+        return WriteCost.ofDeleted(keyCount(view, lease, keysMax));
+    }
+
     /** The number of keys of {@code lease}, but at most {@code countMax}. */
     public static int keyCount(ReadView view, long lease, int countMax) {
         int count = 0;

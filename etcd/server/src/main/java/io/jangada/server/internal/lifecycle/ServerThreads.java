@@ -9,6 +9,8 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -20,6 +22,8 @@ import java.util.function.Consumer;
 
 /** The event loops and the readers of one member. docs/reference/threads.md says what each may wait for. Thread-safe. */
 final class ServerThreads implements AutoCloseable {
+    private static final int UNSCHEDULED_TASKS_MAX = 10_000;
+
     private final ServerLoops loops = new ServerLoops();
     private final EventLoopGroup clientLoops;
     /** Apart from the clients' loops, so that heartbeats and entries do not wait behind requests. */
@@ -40,9 +44,12 @@ final class ServerThreads implements AutoCloseable {
         shortReaders = pool("short-read-", sizes.readers(), config);
     }
 
-    private static ThreadPoolExecutor pool(String prefix, int count, ServerConfig config) {
+    /* The scheduler gives the turns, and each turn must find a thread. The spare threads stand in for short reads that have become long, and
+     * for the member's own hashes. Only work without a turn can fill the queue. */
+    private static ThreadPoolExecutor pool(String prefix, int turns, ServerConfig config) {
+        int count = 2 * turns;
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(config.limits().rangesWaitingMax()),
+                new ArrayBlockingQueue<>(UNSCHEDULED_TASKS_MAX),
                 Thread.ofPlatform().daemon().name(prefix + config.name() + "-", 0).factory());
     }
 
@@ -90,6 +97,29 @@ final class ServerThreads implements AutoCloseable {
     TcpRuntime peerRuntime() {
         return new TcpRuntime(peerLoop, background(), new SplittableRandom(),
                 InstantSource.system());
+    }
+
+    /**
+     * Lets the threads finish their tasks, for at most {@code max}. Close the connections first, so that no new work arrives. Netty's loops
+     * stay until {@link #close}, since the other threads hand their results to them.
+     */
+    void finish(Duration max) throws InterruptedException {
+        long deadlineNanos = clock().nanos() + max.toNanos();
+        drainClientLoops(deadlineNanos);
+        loops.stop(deadlineNanos);
+        for (ThreadPoolExecutor pool : List.of(readers, shortReaders)) {
+            pool.shutdown();
+            boolean ignored = pool.awaitTermination(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+        }
+        drainClientLoops(deadlineNanos);
+    }
+
+    private void drainClientLoops(long deadlineNanos) throws InterruptedException {
+        for (EventExecutor loop : clientLoops) {
+            if (!loop.inEventLoop()) {
+                boolean ignored = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+            }
+        }
     }
 
     @Override

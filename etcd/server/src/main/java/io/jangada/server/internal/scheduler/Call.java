@@ -19,10 +19,11 @@ final class Call implements Ticket {
     /** The turns that have not ended, and the claims that wait. */
     final Set<Claim> claims = new LinkedHashSet<>(4);
     final long[] used = new long[Lane.COUNT];
-    /** The last turn that the service has got for a response; null if it has ended. */
+    /** The last turn that the service has got or resized for a response; null if it has ended. */
     @Nullable
     Claim response;
     boolean hasDroppedWrite;
+    boolean hasHadWriteTurn;
     /** Written with the lock; read by any thread. */
     volatile boolean isClosed;
     private int turnsNeedingClient;
@@ -112,7 +113,7 @@ final class Call implements Ticket {
 
     @Override
     public boolean hasDroppedWrite() {
-        return isClosed && hasDroppedWrite;
+        return isClosed && hasDroppedWrite && !hasHadWriteTurn;
     }
 
     @Override
