@@ -68,8 +68,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
-        Runnable ask = Context.current().wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
-                answer -> renewed(request.getID(), answer)));
+        Runnable ask = Context.current()
+                .wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
+                        answer -> renewed(request.getID(), answer)));
         member.loop().execute(() -> {
             waiting.add(ask);
             askLeader();

@@ -19,7 +19,8 @@ record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, T> resp
     }
 
     void begin() {
-        call.member().readIndex(() -> attempt(Lane.SHORT_READS, new ResponseMemory(call)), call::fail);
+        call.member().readIndex(() -> attempt(Lane.SHORT_READS, new ResponseMemory(call)),
+                call::fail);
     }
 
     private void attempt(Lane readers, ResponseMemory memory) {
@@ -35,7 +36,8 @@ record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, T> resp
                     call.out().onCompleted();
                     memory.end();
                 } else { // The list may grow during the wait.
-                    memory.await(Math.min(bytesMax, bytes + bytes / 4), () -> attempt(readers, memory));
+                    memory.await(Math.min(bytesMax, bytes + bytes / 4),
+                            () -> attempt(readers, memory));
                 }
             }
         });

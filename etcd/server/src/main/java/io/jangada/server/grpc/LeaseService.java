@@ -109,7 +109,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.current(member, out);
         leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
             switch (answer) {
-                case LeaderAnswer.Time(OptionalLong nanos) -> new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax), view -> timeToLive(view, request, nanos)).begin();
+                case LeaderAnswer.Time(OptionalLong nanos) ->
+                    new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax),
+                            view -> timeToLive(view, request, nanos)).begin();
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
                 case LeaderAnswer.Changed ignored -> out.onError(EtcdError.TIMEOUT.exception());
                 case LeaderAnswer.Again ignored -> out.onError(EtcdError.TIMEOUT.exception());
@@ -146,14 +148,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
-        new LeaseRead<>(ScheduledCall.current(member, out), (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
+        new LeaseRead<>(ScheduledCall.current(member, out),
+                (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
                 this::leases).begin();
     }
 
     private LeaseLeasesResponse leases(ReadView view) {
         LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder()
                 .setHeader(member.header(view.revision()));
-        view.leases().forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+        view.leases()
+                .forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
         return response.build();
     }
 }

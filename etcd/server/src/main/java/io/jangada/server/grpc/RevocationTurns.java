@@ -35,7 +35,8 @@ final class RevocationTurns {
 
     /** Must be called while the call starts. */
     void revoke(ScheduledCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
-        InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request).build();
+        InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request)
+                .build();
         WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {
             runningCount.incrementAndGet();
             Revocation.begin(call.member(), caller, request, new Running(runningCount, result));
@@ -57,7 +58,8 @@ final class RevocationTurns {
                 && uncounted.compareAndSet(last, ticket);
     }
 
-    private record Running(AtomicInteger count, LocalMember.Answer answer) implements LocalMember.Answer {
+    private record Running(AtomicInteger count,
+            LocalMember.Answer answer) implements LocalMember.Answer {
         @Override
         public void done(MessageLite response, long revision) {
             count.decrementAndGet();

@@ -117,7 +117,8 @@ final class Checkpoints {
     }
 
     /* The commit is enough: every later leader applies the entry before it follows a checkpoint. */
-    private void propose(List<LeaseCheckpoint> checkpoints, long grantIndexMax, Runnable committed) {
+    private void propose(List<LeaseCheckpoint> checkpoints, long grantIndexMax,
+            Runnable committed) {
         isProposing = true;
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         var unusedEnd = outcome.thenAccept(isCommitted -> term.loop().execute(() -> {

@@ -102,7 +102,8 @@ final class Expiry {
         if (!term.lastsIn(member.status())) {
             return;
         }
-        var entries = round.stream().filter(queue::contains).map(lease -> propose(lease, grantIndexMax))
+        var entries = round.stream().filter(queue::contains)
+                .map(lease -> propose(lease, grantIndexMax))
                 .toArray(CompletableFuture<?>[]::new);
         var ignored = CompletableFuture.allOf(entries).thenRun(() -> term.loop().execute(() -> {
             isInRound = false;
@@ -114,10 +115,12 @@ final class Expiry {
     private CompletableFuture<?> propose(long lease, long grantIndexMax) {
         CompletableFuture<Boolean> hasMore = new CompletableFuture<>();
         RevocationAdmission.nextEntry(member,
-                term.newEntry(grantIndexMax).setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease)).build(),
+                term.newEntry(grantIndexMax)
+                        .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease)).build(),
                 next -> {
                     var ignored = member.node().propose(Bytes.wrap(next.toByteArray()))
-                            .whenComplete((result, failure) -> hasMore.complete(takeResult(result)));
+                            .whenComplete(
+                                    (result, failure) -> hasMore.complete(takeResult(result)));
                 }, refusal -> hasMore.complete(false));
         return hasMore.thenAccept(more -> term.loop().execute(() -> {
             if (queue.remove(lease) && more) {

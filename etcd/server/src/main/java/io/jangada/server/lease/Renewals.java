@@ -28,7 +28,8 @@ final class Renewals {
     /** See {@link LeaseKeeper#renew}. */
     record Renewal(long lease, Consumer<OptionalLong> answer, Runnable unknown) {}
 
-    Renewals(LeaderTerm term, LeaseEntries entries, Checkpoints checkpoints, LeaseClock clock, Clock time) {
+    Renewals(LeaderTerm term, LeaseEntries entries, Checkpoints checkpoints, LeaseClock clock,
+            Clock time) {
         this.term = term;
         this.group = GroupInternals.of(term.member().node());
         this.entries = entries;

@@ -58,7 +58,8 @@ class RevocationMarksTest {
     void leftoverMarkSparesALeaseThatAStandbyHasCopied() {
         finishAsAnOlderRelease();
         write(batch -> {
-            batch.putMeta(StoredStandby.NAME, StoredStandby.of(log.store()).toBuilder().setAttempt(1).build().toByteString());
+            batch.putMeta(StoredStandby.NAME,
+                    StoredStandby.of(log.store()).toBuilder().setAttempt(1).build().toByteString());
             batch.importLease(new Lease(LEASE, 60));
         });
         assertThat(RevocationMarks.leases(log.store())).isEmpty();

@@ -45,10 +45,14 @@ class LeaseTurnsTest {
 
     private final OneVoter one = new OneVoter(Applier.VERSION, new ApplyObserver() {});
     private final Scheduler scheduler = new Scheduler(
-            new Capacities(new Sizes(192 << 20, 64 << 20, 2), ClientLimits.DEFAULT), one.member::nanos);
+            new Capacities(new Sizes(192 << 20, 64 << 20, 2), ClientLimits.DEFAULT),
+            one.member::nanos);
     private final LeaseKeeper keeper = new LeaseKeeper(one.member.loop(), one.member::nanos);
-    private final LeaseService service = new LeaseService(one.member, new Quota(one.member), new SplittableRandom(1),
-            new LeaderCalls(one.member, new LeaderDesk(one.member, keeper, new ClusterChanges(one.member, peer -> true)),
+    private final LeaseService service = new LeaseService(one.member, new Quota(one.member),
+            new SplittableRandom(1),
+            new LeaderCalls(one.member,
+                    new LeaderDesk(one.member, keeper,
+                            new ClusterChanges(one.member, peer -> true)),
                     (peer, question, patience) -> new CompletableFuture<>()));
 
     LeaseTurnsTest() throws Exception {
@@ -79,7 +83,8 @@ class LeaseTurnsTest {
     }
 
     private void revokeBy(Ticket ticket, long lease) {
-        List<LeaseRevokeResponse> ignored = call(ticket, out -> service.leaseRevoke(revoke(lease).getLeaseRevoke(), out));
+        List<LeaseRevokeResponse> ignored = call(ticket,
+                out -> service.leaseRevoke(revoke(lease).getLeaseRevoke(), out));
     }
 
     private List<LeaseTimeToLiveResponse> keysOf(long lease) {
@@ -95,7 +100,8 @@ class LeaseTurnsTest {
 
     private void assertAllTurnsEnd() {
         one.settle();
-        assertThat(scheduler.load().lanes()).allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
+        assertThat(scheduler.load().lanes())
+                .allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
     }
 
     @Test
@@ -121,7 +127,8 @@ class LeaseTurnsTest {
         Ticket frozen = fill(Lane.SMALL_RESPONSES);
         var flood = renew("flood", 64);
         var modest = renew("modest", 1);
-        assertThat(one.virtual.loops().runUntil(() -> !modest.isEmpty(), Duration.ofSeconds(1))).isTrue();
+        assertThat(one.virtual.loops().runUntil(() -> !modest.isEmpty(), Duration.ofSeconds(1)))
+                .isTrue();
         assertThat(flood).hasSizeLessThanOrEqualTo(1);
 
         frozen.close();
@@ -140,7 +147,8 @@ class LeaseTurnsTest {
         revokeBy(ticket("modest"), 3);
         one.virtual.loops().runFor(Duration.ofSeconds(1));
         assertThat(renewed).hasSize(1);
-        assertThat(one.member.status().last().index() - before).as("one uncounted, two large, one cheap").isEqualTo(4);
+        assertThat(one.member.status().last().index() - before)
+                .as("one uncounted, two large, one cheap").isEqualTo(4);
     }
 
     @Test
@@ -149,7 +157,8 @@ class LeaseTurnsTest {
         revokeBy(ticket("other"), 3);
         Ticket ticket = ticket("impatient");
         revokeBy(ticket, 1);
-        assertThat(one.virtual.loops().runUntil(() -> AppliedLog.count(one.store) < 1_000, Duration.ofSeconds(1))).isTrue();
+        assertThat(one.virtual.loops().runUntil(() -> AppliedLog.count(one.store) < 1_000,
+                Duration.ofSeconds(1))).isTrue();
         assertThat(AppliedLog.count(one.store)).isPositive();
         ticket.close();
         assertAllTurnsEnd();

@@ -26,7 +26,8 @@ class ExpiryTest {
         cluster.apply(grant(lease, 3_600));
         InternalRaftRequest.Builder puts = InternalRaftRequest.newBuilder();
         for (int i = 0; i < keys; i++) {
-            puts.getTxnBuilder().addSuccessBuilder().setRequestPut(put("k" + lease + "/" + i, 0, lease).getPut());
+            puts.getTxnBuilder().addSuccessBuilder()
+                    .setRequestPut(put("k" + lease + "/" + i, 0, lease).getPut());
         }
         cluster.apply(puts);
     }
@@ -38,7 +39,8 @@ class ExpiryTest {
     @Test
     void writeWaitsForOneRoundOfAMassExpiry() {
         cluster.moveLeaderTo(2);
-        LongStream.rangeClosed(1, 12).forEach(lease -> grantWithKeys(lease, Expiry.KEYS_PER_ROUND / 4));
+        LongStream.rangeClosed(1, 12)
+                .forEach(lease -> grantWithKeys(lease, Expiry.KEYS_PER_ROUND / 4));
         cluster.commitUnapplied(2, put("before", 1, 0));
         long before = cluster.lastIndex();
         cluster.advance(3_600);
@@ -55,7 +57,8 @@ class ExpiryTest {
     @Test
     void smallLeasesShareARoundUpToTheLimit() {
         cluster.moveLeaderTo(2);
-        cluster.until(LongStream.rangeClosed(1, Expiry.LEASES_MAX + 1).mapToObj(id -> cluster.propose(grant(id, 60)))
+        cluster.until(LongStream.rangeClosed(1, Expiry.LEASES_MAX + 1)
+                .mapToObj(id -> cluster.propose(grant(id, 60)))
                 .toList().getLast()::isDone);
         cluster.commitUnapplied(2, put("before", 1, 0));
         long before = cluster.lastIndex();

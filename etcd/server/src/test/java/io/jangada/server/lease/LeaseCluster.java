@@ -87,7 +87,8 @@ final class LeaseCluster {
             LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), virtual.loops().clock(),
                     Duration.ofSeconds(id == 1 ? INTERVAL_SECONDS : 0));
             Seat seat = new Seat(virtual.startOn(hub, id, IDS, store,
-                    new Applier(store, List.of(AppliedLog.member(1)), new Effects(keeper, store))), keeper);
+                    new Applier(store, List.of(AppliedLog.member(1)), new Effects(keeper, store))),
+                    keeper);
             seat.member.node().addObserver(seat);
             keeper.start(seat.member);
             seats.add(seat);
@@ -147,7 +148,8 @@ final class LeaseCluster {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
         new LeaderCalls(member(id), seats.get(id - 1).desk(), (peer, question, patience) -> {
             CompletableFuture<AskResult> reply = new CompletableFuture<>();
-            seats.get(IDS.indexOf(peer)).desk().answer(id, question, bytes -> reply.complete(new AskResult.Answered(bytes)));
+            seats.get(IDS.indexOf(peer)).desk().answer(id, question,
+                    bytes -> reply.complete(new AskResult.Answered(bytes)));
             return reply;
         }).ask(new LeaderQuestion.Renew(lease), answer -> ttl.complete(
                 answer instanceof LeaderAnswer.Time time ? time.amount().orElse(0) : AGAIN));

@@ -34,7 +34,8 @@ class LeaseEntriesTest {
 
     @Test
     void stepOfAStandbyMayRevokeAnyLease() {
-        InternalRaftRequest.Builder step = InternalRaftRequest.newBuilder().setHeader(Caller.MEMBER.header());
+        InternalRaftRequest.Builder step = InternalRaftRequest.newBuilder()
+                .setHeader(Caller.MEMBER.header());
         step.getStandbyBuilder().setSource(1);
         entries.appended(1, 6, bytes(step));
         assertRevokesUpTo(7, 6);
@@ -52,16 +53,19 @@ class LeaseEntriesTest {
     @Test
     void entriesBeyondTheLimitMayRevokeAnyLease() {
         long last = 6 + LeaseEntries.LEASES_MAX;
-        LongStream.rangeClosed(6, last).forEach(index -> entries.appended(1, index, bytes(revoke(index))));
+        LongStream.rangeClosed(6, last)
+                .forEach(index -> entries.appended(1, index, bytes(revoke(index))));
         assertRevokesUpTo(1, last);
     }
 
     @ParameterizedTest
     @CsvSource({"2, 2, 6, true", "2, 2, 5, false", "2, 3, 6, false", "3, 3, 6, false"})
-    void ownEntryCountsOnlyIfItCommitsInItsTerm(long entryTerm, long commitTerm, long commit, boolean counts) {
+    void ownEntryCountsOnlyIfItCommitsInItsTerm(long entryTerm, long commitTerm, long commit,
+            boolean counts) {
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         entries.appended(entryTerm, 6, entries.awaitCommit(
-                revoke(7).setHeader(RequestHeader.newBuilder().setTerm(2)), () -> committed.complete(true)));
+                revoke(7).setHeader(RequestHeader.newBuilder().setTerm(2)),
+                () -> committed.complete(true)));
         entries.committedTo(commitTerm, commit);
         assertThat(committed.isDone()).isEqualTo(counts);
     }

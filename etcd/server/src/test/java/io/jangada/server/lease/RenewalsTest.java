@@ -112,7 +112,8 @@ class RenewalsTest {
     @Test
     void newLeaderRemovesACheckpointThatItHasNotApplied() {
         InternalRaftRequest.Builder checkpoint = InternalRaftRequest.newBuilder();
-        checkpoint.getLeaseCheckpointBuilder().addCheckpointsBuilder().setID(OTHER).setRemainingTTL(5);
+        checkpoint.getLeaseCheckpointBuilder().addCheckpointsBuilder().setID(OTHER)
+                .setRemainingTTL(5);
         cluster.commitUnapplied(1, checkpoint);
         cluster.loseLeader();
         assertThat(soon(cluster.renew(OTHER))).isCompletedWithValue(OTHER_TTL);

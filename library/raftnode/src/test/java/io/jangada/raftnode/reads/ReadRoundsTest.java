@@ -79,7 +79,8 @@ class ReadRoundsTest {
     }
 
     private void begin(CompletableFuture<ReadResult> read, boolean needsApplyLoop) {
-        rounds.read(new ReadRounds.Read(read, 100, needsApplyLoop ? ReadRounds.Need.APPLY_LOOP : ReadRounds.Need.APPLIED_INDEX), 2);
+        rounds.read(new ReadRounds.Read(read, 100,
+                needsApplyLoop ? ReadRounds.Need.APPLY_LOOP : ReadRounds.Need.APPLIED_INDEX), 2);
     }
 
     /** Returns the context of the next ReadIndex request. */
@@ -177,14 +178,17 @@ class ReadRoundsTest {
         List<CompletableFuture<ReadResult>> confirmations = new ArrayList<>();
         for (int i = 0; i <= READS_MAX; i++) {
             confirmations.add(new CompletableFuture<>());
-            rounds.read(new ReadRounds.Read(confirmations.getLast(), 100, ReadRounds.Need.QUORUM), 2);
+            rounds.read(new ReadRounds.Read(confirmations.getLast(), 100, ReadRounds.Need.QUORUM),
+                    2);
         }
         run();
-        assertThat(confirmations.removeLast()).isCompletedWithValue(new ReadResult.Refused(DropReason.OVERLOADED, 2));
+        assertThat(confirmations.removeLast())
+                .isCompletedWithValue(new ReadResult.Refused(DropReason.OVERLOADED, 2));
         assertThat(confirmations).noneMatch(CompletableFuture::isDone);
 
         rounds.confirmed(new ReadState(APPLIED + 1, asked.getLast()));
-        assertThat(confirmations).allSatisfy(one -> assertThat(one).isCompletedWithValue(new ReadResult.Ready(APPLIED + 1)));
+        assertThat(confirmations).allSatisfy(
+                one -> assertThat(one).isCompletedWithValue(new ReadResult.Ready(APPLIED + 1)));
         assertThat(rounds.count()).isEqualTo(READS_MAX);
     }
 

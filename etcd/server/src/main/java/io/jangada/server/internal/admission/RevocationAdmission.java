@@ -40,7 +40,8 @@ public final class RevocationAdmission {
     /** The number of keys of {@code lease}, but at most {@code countMax}. */
     public static int keyCount(ReadView view, long lease, int countMax) {
         int count = 0;
-        for (var keys = view.leaseKeysByPage(lease).iterator(); count < countMax && keys.hasNext(); keys.next()) {
+        for (var keys = view.leaseKeysByPage(lease).iterator(); count < countMax
+                && keys.hasNext(); keys.next()) {
             count++;
         }
         return count;
