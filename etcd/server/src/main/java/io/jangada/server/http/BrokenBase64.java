@@ -21,7 +21,7 @@ final class BrokenBase64 {
 
     /** The JSON of a message of {@code type}, without line breaks in fields of type {@code bytes}. Other texts are unchanged. */
     static String joined(String json, Descriptor type) {
-        if (!BREAK.matcher(json).find()) {
+        if (json.indexOf('\\') < 0 || !BREAK.matcher(json).find()) {
             return json;
         }
         JsonElement message = JsonParser.parseString(json);
