@@ -10,7 +10,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import java.time.Duration;
 import java.util.List;
 
@@ -57,10 +58,11 @@ public final class HttpPipeline {
         while (!context.handler().equals(context.pipeline().last())) {
             context.pipeline().removeLast();
         }
-        HttpServerCodec codec = new HttpServerCodec(new HttpDecoderConfig()
+        // Netty's HttpServerCodec would close the connection of a client that sends many requests ahead.
+        var decoder = new HttpRequestDecoder(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX));
         HttpBytes bytes = new HttpBytes();
-        context.pipeline().addLast(bytes, codec, new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
+        context.pipeline().addLast(bytes, decoder, new HttpResponseEncoder(), new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
     }
 
     /** Sets up connections on a port for HTTP only, with TLS. */

@@ -174,10 +174,10 @@ class GatewayTest {
     @Test
     void pipelinedRequestsCountWhileTheyWait() {
         client.read(0);
-        client.say("GET /livez HTTP/1.1\r\n\r\n".repeat(100));
+        client.say("GET /livez HTTP/1.1\r\n\r\n".repeat(500));
         assertThat(used(Lane.OPEN_CALLS)).isGreaterThan(50_000);
         client.read(Long.MAX_VALUE);
-        assertThat(client.heard().split("200 OK", -1)).hasSize(101);
+        assertThat(client.heard().split("200 OK", -1)).hasSize(501);
         assertThat(used(Lane.OPEN_CALLS)).isLessThan(20_000);
     }
 
