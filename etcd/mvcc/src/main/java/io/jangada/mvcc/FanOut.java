@@ -58,10 +58,11 @@ final class FanOut {
 
         List<Event> all() {
             if (listed.size() == count) {
-                return listed;
+                return List.copyOf(listed);
             }
             workBytes += (long) EVENT_BYTES * events.size();
-            return events.stream().filter(event -> group.range.contains(event.keyValue().key())).toList();
+            return events.stream().filter(event -> group.range.contains(event.keyValue().key()))
+                    .toList();
         }
     }
 
@@ -75,7 +76,8 @@ final class FanOut {
     /** Calls the listeners, which may change {@code index}. */
     void offerTo(WatchIndex index) {
         for (Event event : events) {
-            index.forEach(event.keyValue().key(), group -> shares.computeIfAbsent(group, Share::new).add(event));
+            index.forEach(event.keyValue().key(),
+                    group -> shares.computeIfAbsent(group, Share::new).add(event));
         }
         List<Share> lightestFirst = new ArrayList<>(shares.values());
         lightestFirst.sort(Comparator.comparingLong(Share::rank));
@@ -97,7 +99,8 @@ final class FanOut {
 
     private void offer(Watch watch, List<Event> ofRange) {
         workBytes += WATCHER_BYTES + (long) EVENT_BYTES * ofRange.size();
-        boolean wantsAll = watch.request().suppressed().isEmpty() && watch.wants(ofRange.getFirst());
+        boolean wantsAll = watch.request().suppressed().isEmpty()
+                && watch.wants(ofRange.getFirst());
         List<Event> wanted = wantsAll ? ofRange : ofRange.stream().filter(watch::wants).toList();
         int begin = 0;
         // A listener may cancel the watcher while it handles an earlier batch.
@@ -105,7 +108,8 @@ final class FanOut {
             int end = batchEnd(wanted, begin);
             // Some clients resume after a batch's revision, so it must not cover events that are still to come.
             long complete = end == wanted.size() ? revision : wanted.get(end - 1).revision();
-            int takenEnd = begin + watch.offer(new WatchBatch(wanted.subList(begin, end), complete));
+            int takenEnd = begin
+                    + watch.offer(new WatchBatch(wanted.subList(begin, end), complete));
             for (; begin < takenEnd; begin++) {
                 workBytes += wanted.get(begin).bytes();
                 takenCount++;
@@ -120,7 +124,8 @@ final class FanOut {
     private int batchEnd(List<Event> wanted, int begin) {
         long bytes = 0;
         int end = begin;
-        while (end < wanted.size() && (bytes < batchBytesMax || wanted.get(end).revision() == wanted.get(end - 1).revision())) {
+        while (end < wanted.size() && (bytes < batchBytesMax
+                || wanted.get(end).revision() == wanted.get(end - 1).revision())) {
             bytes += wanted.get(end).bytes();
             end++;
         }

@@ -53,7 +53,8 @@ final class RecentHistory {
     }
 
     private static long heapBytes(HistorySlice slice) {
-        return slice.bytes() + EVENT_BYTES * slice.changes().stream().mapToLong(change -> change.events().size()).sum();
+        return slice.bytes() + EVENT_BYTES
+                * slice.changes().stream().mapToLong(change -> change.events().size()).sum();
     }
 
     /**

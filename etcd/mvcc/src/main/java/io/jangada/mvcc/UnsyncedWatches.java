@@ -30,7 +30,8 @@ final class UnsyncedWatches {
         PASS, CLOSEST, LONGEST_WAITING, RESUMED
     }
 
-    private static final List<Choice> ROUND = List.of(Choice.PASS, Choice.RESUMED, Choice.CLOSEST, Choice.PASS, Choice.RESUMED, Choice.LONGEST_WAITING);
+    private static final List<Choice> ROUND = List.of(Choice.PASS, Choice.RESUMED, Choice.CLOSEST,
+            Choice.PASS, Choice.RESUMED, Choice.LONGEST_WAITING);
 
     private final NavigableMap<Long, SequencedSet<Watch>> byRevision = new TreeMap<>();
     /** Each watcher's key in {@link #byRevision}, in the order of their last steps. An offer changes the watcher's own revision. */
@@ -94,7 +95,8 @@ final class UnsyncedWatches {
 
     /** Moves the pass on, before new watchers can hold it at the revision that it has just read. */
     void endStep() {
-        passRevision = Objects.requireNonNullElse(byRevision.ceilingKey(passRevision), Long.MAX_VALUE);
+        passRevision = Objects.requireNonNullElse(byRevision.ceilingKey(passRevision),
+                Long.MAX_VALUE);
     }
 
     /** {@code first} and the watchers from its revision to before {@code endRevision}; at most {@code countMax}. */

@@ -90,7 +90,9 @@ public final class Watch {
     int offer(WatchBatch batch) {
         List<Event> events = batch.events();
         int taken = listener.offerDivisible(batch);
-        nextRevisionTo(taken < events.size() ? events.get(taken).revision() : events.getLast().revision() + 1);
+        nextRevisionTo(taken < events.size()
+                ? events.get(taken).revision()
+                : events.getLast().revision() + 1);
         return taken;
     }
 

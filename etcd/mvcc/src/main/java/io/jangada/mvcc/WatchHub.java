@@ -319,7 +319,8 @@ public final class WatchHub implements CommitListener {
     private void catchUp(Watch first, ReadView view) {
         HistorySlice slice = history.at(first.nextRevision(), view);
         Set<Watch> group = unsynced.sharing(first, slice.nextRevision(), limits.watchersPerStep());
-        FanOut fanOut = gather(slice, first.nextRevision(), new PreviousValues(group, view, limits.previousBytesMax()));
+        FanOut fanOut = gather(slice, first.nextRevision(),
+                new PreviousValues(group, view, limits.previousBytesMax()));
         group.removeIf(watch -> !watch.equals(first) && watch.nextRevision() > fanOut.revision());
         WatchIndex index = new WatchIndex();
         group.forEach(index::add);

@@ -23,7 +23,8 @@ final class CatchingUpTest {
     private final MvccStore store = MvccStore.open(backend);
     private final ManualLoop loop = new ManualLoop();
     private final WatchHub hub = WatchHub.attach(store, loop,
-            new WatchLimits(new HistoryLimits(STEP_REVISIONS, 256 << 10), 512, 20_000, 8 << 20, 64 << 10, 8 << 20));
+            new WatchLimits(new HistoryLimits(STEP_REVISIONS, 256 << 10), 512, 20_000, 8 << 20,
+                    64 << 10, 8 << 20));
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
@@ -54,7 +55,8 @@ final class CatchingUpTest {
     @Test
     void shortLagDoesNotWaitForTheHistoryOfOthers() {
         writeHistory();
-        List<Reader> far = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i)).toList();
+        List<Reader> far = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i))
+                .toList();
         Reader near = new Reader("quiet", store.revision() - 2 * STEP_REVISIONS);
         run(12);
         assertThat(near.revisions).hasSize(1);
@@ -80,7 +82,8 @@ final class CatchingUpTest {
         Reader slow = new Reader("busy", REVISIONS / 2);
         slow.isOpen = false;
         loop.runAll();
-        var ignored = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i)).toList();
+        var ignored = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i))
+                .toList();
         List<Integer> offered = new ArrayList<>();
         slow.isOpen = true;
         slow.watch.resume(() -> offered.add(slow.revisions.size()));
@@ -97,23 +100,29 @@ final class CatchingUpTest {
         backend.changes = 0;
         run(1);
         assertThat(light.revisions).hasSize(1);
-        assertThat(heavy).filteredOn(reader -> reader.watch.isSynced()).hasSize((int) (FanOut.WORK_BYTES_MAX >> 20));
+        assertThat(heavy).filteredOn(reader -> reader.watch.isSynced())
+                .hasSize((int) (FanOut.WORK_BYTES_MAX >> 20));
         StoreContract.put(store, "light", "2");
         run(2);
         assertThat(light.revisions).hasSize(2);
         loop.runAll();
-        assertThat(heavy).allMatch(reader -> reader.revisions.equals(List.of(2L)) && reader.watch.isSynced());
+        assertThat(heavy).allMatch(
+                reader -> reader.revisions.equals(List.of(2L)) && reader.watch.isSynced());
         assertThat(backend.changes).isLessThan(10);
     }
 
     @Test
     void overlappingRangesGetTheEventsThatAreNotListedForThem() {
         List<Reader> readers = IntStream.range(0, 2 * FanOut.LISTED_MAX / REVISIONS)
-                .mapToObj(i -> new Reader(new KeyRange(ByteString.copyFromUtf8("a" + i), ByteString.copyFromUtf8("c")), 0)).toList();
+                .mapToObj(i -> new Reader(new KeyRange(ByteString.copyFromUtf8("a" + i),
+                        ByteString.copyFromUtf8("c")), 0))
+                .toList();
         writeHistory();
         loop.runAll();
-        assertThat(readers.getFirst().revisions).hasSize(REVISIONS).isSorted().doesNotHaveDuplicates();
-        assertThat(readers).allMatch(reader -> reader.revisions.equals(readers.getFirst().revisions));
+        assertThat(readers.getFirst().revisions).hasSize(REVISIONS).isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(readers)
+                .allMatch(reader -> reader.revisions.equals(readers.getFirst().revisions));
     }
 
     @Test
@@ -123,7 +132,8 @@ final class CatchingUpTest {
         }
         RecentHistory history = new RecentHistory(WatchLimits.DEFAULT.history(), 4 << 20);
         try (ReadView view = store.view()) {
-            List<HistorySlice> slices = IntStream.range(2, 7).mapToObj(revision -> history.at(revision, view)).toList();
+            List<HistorySlice> slices = IntStream.range(2, 7)
+                    .mapToObj(revision -> history.at(revision, view)).toList();
             assertThat(history.at(3, view)).isSameAs(slices.get(1));
             assertThat(history.at(2, view)).isNotSameAs(slices.get(0));
         }

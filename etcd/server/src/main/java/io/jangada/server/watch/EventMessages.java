@@ -17,12 +17,14 @@ final class EventMessages {
     /** Weak, because no turn counts the messages after they are sent. */
     private WeakReference<Built> last = new WeakReference<>(null);
 
-    private record Built(List<io.jangada.mvcc.Event> events, boolean withPrevious, List<Event> messages) {}
+    private record Built(List<io.jangada.mvcc.Event> events, boolean withPrevious,
+            List<Event> messages) {}
 
     /** The caller changes neither list. */
     List<Event> of(List<io.jangada.mvcc.Event> events, WatchRequest request) {
         Built built = last.get();
-        if (built != null && built.withPrevious == request.withPrevious() && built.events.equals(events)) {
+        if (built != null && built.withPrevious == request.withPrevious()
+                && built.events.equals(events)) {
             return built.messages;
         }
         List<Event> messages = new ArrayList<>(events.size());
@@ -35,7 +37,9 @@ final class EventMessages {
 
     private static Event message(io.jangada.mvcc.Event event, WatchRequest request) {
         Event.Builder message = Event.newBuilder()
-                .setType(event.type() == EventType.PUT ? Event.EventType.PUT : Event.EventType.DELETE)
+                .setType(event.type() == EventType.PUT
+                        ? Event.EventType.PUT
+                        : Event.EventType.DELETE)
                 .setKv(KvMessages.message(event.keyValue()));
         if (request.withPrevious()) {
             event.previous().map(KvMessages::message).ifPresent(message::setPrevKv);

@@ -46,7 +46,8 @@ final class EventTurns {
         this.ticket = ticket;
         this.loop = loop;
         this.isReady = isReady;
-        this.backlogBytesMax = Math.min(BACKLOG_BYTES_MAX, ticket.capacity(Lane.LARGE_RESPONSES) / BACKLOG_PARTS);
+        this.backlogBytesMax = Math.min(BACKLOG_BYTES_MAX,
+                ticket.capacity(Lane.LARGE_RESPONSES) / BACKLOG_PARTS);
     }
 
     /**
@@ -83,7 +84,9 @@ final class EventTurns {
         if (prefersLarge && large.isIdle() && large.maybeSend(all, sender)) {
             return all.count();
         }
-        EventPart first = all.bytes() <= READY_BYTES ? all : EventPart.of(watch, events, READY_BYTES);
+        EventPart first = all.bytes() <= READY_BYTES
+                ? all
+                : EventPart.of(watch, events, READY_BYTES);
         if (!first.isSmall()) {
             return 0;
         }
@@ -153,7 +156,8 @@ final class EventTurns {
         private void begin(Turn given) {
             turn = given;
             turnBytes = 0;
-            while (!waiting.isEmpty() && (granted.isEmpty() || turnBytes + waiting.firstEntry().getValue() <= READY_BYTES)) {
+            while (!waiting.isEmpty() && (granted.isEmpty()
+                    || turnBytes + waiting.firstEntry().getValue() <= READY_BYTES)) {
                 Map.Entry<Watch, Long> next = waiting.pollFirstEntry();
                 granted.put(next.getKey(), next.getValue());
                 turnBytes += next.getValue();
@@ -167,7 +171,8 @@ final class EventTurns {
         /* More events may have come during the wait. They may use the rest of a small turn. */
         int sendGranted(Watch watch, List<Event> events, IntConsumer sender) {
             long grantedBytes = Objects.requireNonNull(granted.remove(watch));
-            EventPart part = EventPart.of(watch, events, grantedBytes + Math.max(0, READY_BYTES - turnBytes));
+            EventPart part = EventPart.of(watch, events,
+                    grantedBytes + Math.max(0, READY_BYTES - turnBytes));
             turnBytes += part.bytes() - grantedBytes;
             Objects.requireNonNull(turn).resize(turnBytes);
             backlogBytes += part.bytes();

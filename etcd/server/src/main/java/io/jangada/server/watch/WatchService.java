@@ -53,7 +53,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
-                (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages, Ticket.current());
+                (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages,
+                Ticket.current());
         return stream.requests();
     }
 

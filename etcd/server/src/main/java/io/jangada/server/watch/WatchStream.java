@@ -47,7 +47,7 @@ final class WatchStream {
     private static final long NO_WATCH = -1;
     private static final int OVERHEAD_BYTES = 512 << 10;
     /** Estimates of the objects that make up a watcher and a queued request, without their keys. */
-    static final int WATCHER_BYTES = 768;
+    static final int WATCHER_BYTES = 576;
     private static final int REQUEST_BYTES = 256;
     /** The number of requests that are received but not yet answered. Further ones wait in the client's own buffers (etcd: ctrlStream). */
     private static final int WINDOW = 128;
@@ -306,7 +306,8 @@ final class WatchStream {
         Watcher(long id, WatchCreateRequest request, Caller caller, long startRevision) {
             this.id = id;
             // Filters and unknown fields could take far more heap than their encoding.
-            this.request = request.toBuilder().clearFilters().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
+            this.request = request.toBuilder().clearFilters()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
             this.caller = caller;
             this.nextRevision = startRevision;
         }
@@ -339,7 +340,10 @@ final class WatchStream {
                 return events.size();
             }
             return turns.send(Objects.requireNonNull(watch), events, count -> offer(
-                    count == events.size() ? batch : new WatchBatch(events.subList(0, count), events.get(count - 1).revision())));
+                    count == events.size()
+                            ? batch
+                            : new WatchBatch(events.subList(0, count),
+                                    events.get(count - 1).revision())));
         }
 
         /** Sends a batch that has a turn. */
@@ -347,7 +351,10 @@ final class WatchStream {
         public boolean offer(WatchBatch batch) {
             sentEvents = true;
             nextRevision = batch.revision() + 1;
-            send(response(id, batch.revision()).addAllEvents(messages.of(batch.events(), Objects.requireNonNull(watch).request())).build());
+            send(response(id, batch.revision())
+                    .addAllEvents(
+                            messages.of(batch.events(), Objects.requireNonNull(watch).request()))
+                    .build());
             return true;
         }
 

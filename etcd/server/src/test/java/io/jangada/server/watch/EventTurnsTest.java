@@ -52,8 +52,10 @@ class EventTurnsTest {
 
     private final VirtualMember virtual = new VirtualMember();
     private final MvccStore store = MvccStore.open(new MemoryBackend());
-    private final Scheduler scheduler = new Scheduler(new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-            new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of())), () -> 0);
+    private final Scheduler scheduler = new Scheduler(
+            new Capacities(new Sizes(192 << 20, 64 << 20, 2),
+                    new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of())),
+            () -> 0);
     private final WatchStreams streams = new WatchStreams();
     private final EventMessages messages = new EventMessages();
     private final List<Peer> peers = new ArrayList<>();
@@ -70,7 +72,8 @@ class EventTurnsTest {
         AuthStore auth = new AuthStore();
         member = virtual.start(store, new Applier(store, List.of(), new ApplyObserver() {}, auth));
         hub = WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT);
-        access = new AccessGuard(auth, store, new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
+        access = new AccessGuard(auth, store,
+                new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
                 (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
     }
 
@@ -193,12 +196,14 @@ class EventTurnsTest {
             act(random, peers.get(random.nextInt(peers.size())));
         }
         readAll();
-        List<Watcher> open = peers.stream().flatMap(peer -> peer.watchers.stream()).filter(watcher -> !watcher.hasEnded).toList();
+        List<Watcher> open = peers.stream().flatMap(peer -> peer.watchers.stream())
+                .filter(watcher -> !watcher.hasEnded).toList();
         open.forEach(Watcher::assertComplete);
         assertThat(open).isNotEmpty().hasSize(hub.watchCount());
         assertThat(hub.unsyncedCount()).isZero();
         assertThat(used(Lane.SMALL_RESPONSES) + used(Lane.LARGE_RESPONSES)).isZero();
-        assertThat(used(Lane.OPEN_CALLS) / open.size()).isBetween((long) WatchStream.WATCHER_BYTES, WatchStream.WATCHER_BYTES + 20L);
+        assertThat(used(Lane.OPEN_CALLS) / open.size()).isBetween((long) WatchStream.WATCHER_BYTES,
+                WatchStream.WATCHER_BYTES + 20L);
     }
 
     private void act(SplittableRandom random, Peer peer) {
@@ -210,7 +215,8 @@ class EventTurnsTest {
                 var ignored = peer.watch(prefix, 1 + random.nextLong(store.revision() + 3));
             }
             case 5 -> peer.cancel(random.nextInt(peer.watchers.size()));
-            case 6 -> peer.requests.onNext(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+            case 6 -> peer.requests.onNext(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
             case 7 -> streams.all().forEach(WatchStream::notifyProgress);
             case 8 -> maybeCompact(store.revision() - 20);
             case 9, 10, 11, 12, 13 -> peer.read(random.nextInt(2 * LARGE_BYTES));
@@ -255,14 +261,17 @@ class EventTurnsTest {
     }
 
     private long used(Lane lane) {
-        return scheduler.load().lanes().stream().filter(load -> load.lane() == lane).findAny().orElseThrow().used();
+        return scheduler.load().lanes().stream().filter(load -> load.lane() == lane).findAny()
+                .orElseThrow().used();
     }
 
     /** A stream on its own connection. Like the transport, it counts each response until the client has read it. */
     private final class Peer {
         private final StreamClient<WatchResponse> client = new StreamClient<>();
-        private final Ticket ticket = scheduler.openCall(new ClientName(ClientName.Kind.USER, "agent"), this, client::cancel);
-        private final StreamObserver<WatchRequest> requests = new WatchStream(member, hub, virtual.loop(), client, access, streams, messages, ticket).requests();
+        private final Ticket ticket = scheduler
+                .openCall(new ClientName(ClientName.Kind.USER, "agent"), this, client::cancel);
+        private final StreamObserver<WatchRequest> requests = new WatchStream(member, hub,
+                virtual.loop(), client, access, streams, messages, ticket).requests();
         private final List<Watcher> watchers = new ArrayList<>();
         private final Queue<Unread> unread = new ArrayDeque<>();
         private long unreadBytes;
@@ -279,21 +288,27 @@ class EventTurnsTest {
 
         Watcher watch(String prefix, long fromRevision) {
             watchers.add(new Watcher(prefix, fromRevision, watchers.size() % 2 == 1));
-            requests.onNext(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFromUtf8(prefix + "z"))
-                    .setStartRevision(fromRevision).setProgressNotify(true).setPrevKv(watchers.getLast().withPrevious)).build());
+            requests.onNext(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(prefix))
+                            .setRangeEnd(ByteString.copyFromUtf8(prefix + "z"))
+                            .setStartRevision(fromRevision).setProgressNotify(true)
+                            .setPrevKv(watchers.getLast().withPrevious))
+                    .build());
             return watchers.getLast();
         }
 
         void cancel(long id) {
-            requests.onNext(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)).build());
+            requests.onNext(WatchRequest.newBuilder()
+                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)).build());
         }
 
         private void send(WatchResponse response) {
             int bytes = response.getSerializedSize();
             long smallBytes = used(Lane.SMALL_RESPONSES);
             unread.add(new Unread(bytes, ticket.sending(bytes)));
-            assertThat(used(Lane.SMALL_RESPONSES) - smallBytes).isLessThanOrEqualTo(Lane.SMALL_BYTES_MAX);
+            assertThat(used(Lane.SMALL_RESPONSES) - smallBytes)
+                    .isLessThanOrEqualTo(Lane.SMALL_BYTES_MAX);
             unreadBytes += bytes;
             if (unreadBytes >= EventTurns.READY_BYTES) {
                 client.stopReading();
@@ -301,7 +316,8 @@ class EventTurnsTest {
             if (response.getWatchId() >= 0) {
                 watchers.get((int) response.getWatchId()).receive(response);
             } else {
-                watchers.stream().filter(watcher -> watcher.toldRevision > 0 && !watcher.hasEnded).forEach(watcher -> watcher.receive(response));
+                watchers.stream().filter(watcher -> watcher.toldRevision > 0 && !watcher.hasEnded)
+                        .forEach(watcher -> watcher.receive(response));
             }
         }
 
@@ -343,8 +359,11 @@ class EventTurnsTest {
                 assertThat(response.getCompactRevision()).isGreaterThan(toldRevision);
                 return;
             }
-            assertThat(response.getEventsList()).allMatch(event -> withPrevious || !event.hasPrevKv());
-            response.getEventsList().forEach(event -> received.add(new Change(event.getKv().getKey().toStringUtf8(), event.getKv().getModRevision())));
+            assertThat(response.getEventsList())
+                    .allMatch(event -> withPrevious || !event.hasPrevKv());
+            response.getEventsList()
+                    .forEach(event -> received.add(new Change(event.getKv().getKey().toStringUtf8(),
+                            event.getKv().getModRevision())));
             toldRevision = response.getHeader().getRevision();
             assertCompleteTo(toldRevision);
         }
@@ -355,7 +374,9 @@ class EventTurnsTest {
 
         private void assertCompleteTo(long revision) {
             assertThat(received).isEqualTo(changes.stream()
-                    .filter(change -> change.key.startsWith(prefix) && change.revision >= fromRevision && change.revision <= revision).toList());
+                    .filter(change -> change.key.startsWith(prefix)
+                            && change.revision >= fromRevision && change.revision <= revision)
+                    .toList());
         }
     }
 }

@@ -39,7 +39,8 @@ class StalledWatchersTest {
         assertThat(response.hasHeader()).isTrue();
     }
 
-    private static OneMember start(Path folder, int responseBytesMax, Duration stallTimeout) throws Exception {
+    private static OneMember start(Path folder, int responseBytesMax, Duration stallTimeout)
+            throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, responseBytesMax, stallTimeout,
                 0, 0, Map.of());
         return OneMember.start(OneMember.config(folder).limits(limits).build());
