@@ -65,7 +65,8 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
             if (request.getLimit() > 0 && entries.size() / 2 > request.getLimit()) {
                 sort(request, entries);
                 entries.subList((int) request.getLimit() + 1, entries.size()).clear(); // One more shows that keys are left out.
-                heldBytes = entries.stream().mapToLong(kept -> KEY_OVERHEAD_BYTES + kept.keyValue().key().size()).sum();
+                heldBytes = entries.stream()
+                        .mapToLong(kept -> KEY_OVERHEAD_BYTES + kept.keyValue().key().size()).sum();
             }
             allowance.require(heldBytes);
             rest = page.hasMore()

@@ -123,7 +123,8 @@ final class Observation {
     }
 
     private boolean maybeSend(List<Event> events) {
-        List<Event> puts = events.stream().takeWhile(event -> event.type() != EventType.DELETE).toList();
+        List<Event> puts = events.stream().takeWhile(event -> event.type() != EventType.DELETE)
+                .toList();
         long bytes = puts.stream().mapToLong(event -> event.keyValue().encodedBytes()).sum();
         Turn turn = awaited != null ? awaited : ticket.maybeTake(Lane.ofResponse(bytes), bytes);
         if (turn == null) {
@@ -163,7 +164,8 @@ final class Observation {
     }
 
     private void send(KeyValue leader, long revision) {
-        out.onNext(LeaderResponse.newBuilder().setHeader(member.header(revision)).setKv(leader).build());
+        out.onNext(LeaderResponse.newBuilder().setHeader(member.header(revision)).setKv(leader)
+                .build());
     }
 
     private void endAwaited() {

@@ -81,7 +81,8 @@ final class Waiting<R> {
 
     /* While the client waited, its lease or its permission may have ended. */
     private void confirm(Place taken) {
-        var ignored = kv.range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
+        var ignored = kv
+                .range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     Optional<EtcdError> refusal = standing.get();
                     if (failure != null) {

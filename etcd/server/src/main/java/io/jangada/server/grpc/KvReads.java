@@ -27,19 +27,22 @@ final class KvReads {
 
     void range(RangeRequest request, ScheduledCall<RangeResponse> call) {
         permit(call, request.getSerializable(),
-                readCall(call, new RangeRead(member, counts, request), RangeResponse.getDefaultInstance())::begin);
+                readCall(call, new RangeRead(member, counts, request),
+                        RangeResponse.getDefaultInstance())::begin);
     }
 
     void txn(TxnRequest request, ScheduledCall<TxnResponse> call) {
         permit(call, TxnReader.isSerializable(request),
-                readCall(call, new TxnCall(member, counts, access, Caller.current(), request), TxnResponse.getDefaultInstance())::begin);
+                readCall(call, new TxnCall(member, counts, access, Caller.current(), request),
+                        TxnResponse.getDefaultInstance())::begin);
     }
 
     void stream(RangeRequest request, ScheduledCall<RangeStreamResponse> call) {
         permit(call, request.getSerializable(), new RangeStream(call, request)::resume);
     }
 
-    private <T extends Message, R extends Read<T> & LongRead> ReadCall<T> readCall(ScheduledCall<T> call, R read, T empty) {
+    private <T extends Message, R extends Read<T> & LongRead> ReadCall<T> readCall(
+            ScheduledCall<T> call, R read, T empty) {
         return read.shape() != Read.Shape.KEY && call.takesParts()
                 ? new ReadCall<>(call, read, memory -> ranges.send(call, read, memory, empty))
                 : new ReadCall<>(call, read);

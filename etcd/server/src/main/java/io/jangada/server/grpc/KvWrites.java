@@ -53,8 +53,11 @@ final class KvWrites {
     }
 
     void put(PutRequest request, ScheduledCall<PutResponse> call) {
-        WriteCost cost = request.getPrevKv() ? plusValue(WriteCost.ONE, request.getKey()) : WriteCost.ONE;
-        new WriteCall(waiting, call).propose(InternalRaftRequest.newBuilder().setPut(request).build(), cost,
+        WriteCost cost = request.getPrevKv()
+                ? plusValue(WriteCost.ONE, request.getKey())
+                : WriteCost.ONE;
+        new WriteCall(waiting, call).propose(
+                InternalRaftRequest.newBuilder().setPut(request).build(), cost,
                 new Unary<>(call.out(), (applied, revision) -> {
                     PutResponse response = (PutResponse) applied;
                     long own = response.getHeader().getRevision();
@@ -70,12 +73,19 @@ final class KvWrites {
         WriteCall write = new WriteCall(waiting, call);
         HeldRanges held = HeldRanges.of(request);
         if (needsNoSurvey(held)) {
-            write.propose(proposal(request), request.getPrevKv() ? plusValue(WriteCost.ONE, request.getKey()) : WriteCost.ONE, answer);
+            write.propose(proposal(request),
+                    request.getPrevKv()
+                            ? plusValue(WriteCost.ONE, request.getKey())
+                            : WriteCost.ONE,
+                    answer);
             return;
         }
-        boolean hasParts = request.getPrevKv() && !request.getRangeEnd().isEmpty() && call.takesParts();
+        boolean hasParts = request.getPrevKv() && !request.getRangeEnd().isEmpty()
+                && call.takesParts();
         Attempt whole = ifFits(held,
-                hasParts ? Math.min(responseBytesMax(), ResponseMemory.wholeBytesMax(call.ticket())) : responseBytesMax(),
+                hasParts
+                        ? Math.min(responseBytesMax(), ResponseMemory.wholeBytesMax(call.ticket()))
+                        : responseBytesMax(),
                 cost -> write.propose(proposal(request), cost.plus(WriteCost.ONE), answer));
         survey(call, (view, reader) -> whole.maybePropose(view, reader)
                 || (hasParts && deletionInParts(request, call, write).maybePropose(view, reader)));
@@ -83,17 +93,20 @@ final class KvWrites {
 
     /* The entry returns no key-values. This member reads them from the history, and has the memory for that before it proposes. So it opens
      * its view as soon as the entry is applied, and a later compaction cannot take the key-values away. */
-    private Attempt deletionInParts(DeleteRangeRequest request, ScheduledCall<DeleteRangeResponse> call, WriteCall write) {
+    private Attempt deletionInParts(DeleteRangeRequest request,
+            ScheduledCall<DeleteRangeResponse> call, WriteCall write) {
         DeleteRangeRequest withoutPrevKvs = request.toBuilder().clearPrevKv().build();
         WriteCost parts = WriteCost.ofResponse(
-                PartedAnswer.turnBytes(call.ticket(), ResponseMemory.FIRST_BYTES + member.config().maxRequestBytes()));
+                PartedAnswer.turnBytes(call.ticket(),
+                        ResponseMemory.FIRST_BYTES + member.config().maxRequestBytes()));
         LocalMember.Answer answer = new LocalMember.Answer() {
             @Override
             public void done(MessageLite applied, long revision) {
                 long deleted = ((DeleteRangeResponse) applied).getDeleted();
                 // The keys are deleted. So the client must not get an error that looks like a refusal.
                 ranges.send(call.failingWith(failure -> call.fail(EtcdError.TIMEOUT)),
-                        new LongDeletion(member, access, call.caller(), request, deleted, revision), write.takeMemory(),
+                        new LongDeletion(member, access, call.caller(), request, deleted, revision),
+                        write.takeMemory(),
                         DeleteRangeResponse.getDefaultInstance());
             }
 
@@ -102,7 +115,8 @@ final class KvWrites {
                 call.fail(error);
             }
         };
-        return ifFits(HeldRanges.of(withoutPrevKvs), 0, cost -> write.propose(proposal(withoutPrevKvs), cost.plus(parts), answer));
+        return ifFits(HeldRanges.of(withoutPrevKvs), 0,
+                cost -> write.propose(proposal(withoutPrevKvs), cost.plus(parts), answer));
     }
 
     private static InternalRaftRequest proposal(DeleteRangeRequest request) {
@@ -120,7 +134,8 @@ final class KvWrites {
         if (needsNoSurvey(held)) {
             write.propose(proposal, costOfKeys(request), answer);
         } else {
-            survey(call, ifFits(held, responseBytesMax(), cost -> write.propose(proposal, cost.plus(WriteCost.of(request)), answer)));
+            survey(call, ifFits(held, responseBytesMax(),
+                    cost -> write.propose(proposal, cost.plus(WriteCost.of(request)), answer)));
         }
     }
 
@@ -142,7 +157,9 @@ final class KvWrites {
 
     private WriteCost plusValue(WriteCost cost, ByteString key) {
         try (ReadView view = member.store().viewInMemory()) {
-            return view.get(key).map(found -> cost.plus(WriteCost.ofReturned(1, found.encodedBytes()))).orElse(cost);
+            return view.get(key)
+                    .map(found -> cost.plus(WriteCost.ofReturned(1, found.encodedBytes())))
+                    .orElse(cost);
         } catch (NotInMemoryException onDisk) {
             return cost; // The size is not worth a reader thread. The transport counts the response when it exists.
         }
@@ -156,9 +173,11 @@ final class KvWrites {
         return member.config().limits().responseBytesMax();
     }
 
-    private static Attempt ifFits(HeldRanges held, long answerBytesMax, Consumer<WriteCost> propose) {
+    private static Attempt ifFits(HeldRanges held, long answerBytesMax,
+            Consumer<WriteCost> propose) {
         return (view, reader) -> {
-            Optional<WriteCost> cost = new WriteSurvey(ADMISSION, view, reader::becomeLong).cost(held, answerBytesMax);
+            Optional<WriteCost> cost = new WriteSurvey(ADMISSION, view, reader::becomeLong)
+                    .cost(held, answerBytesMax);
             cost.ifPresent(propose);
             return cost.isPresent();
         };
@@ -173,7 +192,8 @@ final class KvWrites {
         survey(call, Lane.SHORT_READS, attempt, view -> member.readIndex(lastAttempt, call::fail));
     }
 
-    private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt, Consumer<ReadView> tooLarge) {
+    private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt,
+            Consumer<ReadView> tooLarge) {
         ReaderTurn.ask(call, lane, reader -> {
             try (ReadView view = member.store().view()) {
                 if (!attempt.maybePropose(view, reader)) {

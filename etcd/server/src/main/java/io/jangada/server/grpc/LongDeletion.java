@@ -32,9 +32,12 @@ record LongDeletion(LocalMember member, AccessGuard access, Caller caller,
         if (deleted == 0) {
             return () -> Optional.of(head); // The revision belongs to an earlier write.
         }
-        TxnCall.requirePermission(access, caller, List.of(new KeyRange(request.getKey(), request.getRangeEnd())));
+        TxnCall.requirePermission(access, caller,
+                List.of(new KeyRange(request.getKey(), request.getRangeEnd())));
         Measurement found = new Measurement(view, RangeRequest.newBuilder().setKey(request.getKey())
                 .setRangeEnd(request.getRangeEnd()).setRevision(revision - 1).build());
-        return () -> found.step() ? Optional.of(head.add(DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, found)) : Optional.empty();
+        return () -> found.step()
+                ? Optional.of(head.add(DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, found))
+                : Optional.empty();
     }
 }

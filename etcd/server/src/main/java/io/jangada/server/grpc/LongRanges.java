@@ -25,7 +25,8 @@ public final class LongRanges implements AutoCloseable {
     }
 
     /** Sends the response to {@code read}, which has the type of {@code empty}. It takes over the turn in {@code memory}. */
-    <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory, T empty) {
+    <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory,
+            T empty) {
         PartedAnswer<T> answer = new PartedAnswer<>(this, call, read, memory,
                 call.inContext(() -> new AnswerStream<>(answers, call.out(), empty)));
         if (maybeAdd(answer)) {

@@ -32,7 +32,8 @@ final class Measurement {
     boolean step() {
         long before = count;
         for (int pages = 0; pages < STEP_PAGES && count - before < STEP_KEYS; pages++) {
-            RangeSize page = RangeReader.measure(view, count == 0 ? range : RangeReader.after(range, last), keysMax - count,
+            RangeSize page = RangeReader.measure(view,
+                    count == 0 ? range : RangeReader.after(range, last), keysMax - count,
                     Pieces.PART_BYTES);
             count += page.count();
             bytes += page.bytes();

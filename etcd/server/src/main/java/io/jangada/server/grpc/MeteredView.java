@@ -62,7 +62,8 @@ final class MeteredView implements RangeReader.Source {
     @Override
     public RangePage page(KeyRange range, RangeOptions options, long bytesMax) {
         admit(range.isSingle() ? 0 : options.revision());
-        RangePage page = view.page(range, options.limitedTo(pageKeys(options.limit())), pageBytes(bytesMax));
+        RangePage page = view.page(range, options.limitedTo(pageKeys(options.limit())),
+                pageBytes(bytesMax));
         count(page);
         return page;
     }
@@ -75,18 +76,23 @@ final class MeteredView implements RangeReader.Source {
         RangePage page;
         do {
             admit(range.getRevision());
-            RangeRequest rest = found.isEmpty() ? range : RangeReader.after(range, found.getLast().key());
-            page = RangeReader.page(view, rest, pageKeys(keysMax - found.size()), pageBytes(leftBytes));
+            RangeRequest rest = found.isEmpty()
+                    ? range
+                    : RangeReader.after(range, found.getLast().key());
+            page = RangeReader.page(view, rest, pageKeys(keysMax - found.size()),
+                    pageBytes(leftBytes));
             long bytes = count(page);
             allowance.take(Allowance.bytes(page.keyValues().size(), bytes));
             leftBytes -= bytes;
             found.addAll(page.keyValues());
-        } while (page.hasMore() && found.size() < keysMax && leftBytes > 0 && allowance.takenBytes() < takenBytesMax);
+        } while (page.hasMore() && found.size() < keysMax && leftBytes > 0
+                && allowance.takenBytes() < takenBytesMax);
         return new RangePage(found, page.hasMore());
     }
 
     private void admit(long revision) {
-        if (isLarge || workBytes > SHORT_WORK_BYTES || (revision > 0 && view.revision() - revision > SHORT_REVISIONS_MAX)) {
+        if (isLarge || workBytes > SHORT_WORK_BYTES
+                || (revision > 0 && view.revision() - revision > SHORT_REVISIONS_MAX)) {
             reader.becomeLong();
         }
     }

@@ -39,7 +39,8 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     /** Written by the thread that ends the call; read by the steps. */
     private volatile boolean isReleased;
 
-    PartedAnswer(LongRanges all, ScheduledCall<T> call, LongRead read, ResponseMemory memory, AnswerStream<T> stream) {
+    PartedAnswer(LongRanges all, ScheduledCall<T> call, LongRead read, ResponseMemory memory,
+            AnswerStream<T> stream) {
         this.all = all;
         this.call = call;
         this.read = read;
@@ -49,7 +50,8 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
 
     /** The turn for a response whose pieces hold {@code heldBytes}. */
     static long turnBytes(Ticket ticket, long heldBytes) {
-        return Math.max(Math.max(heldBytes, Pieces.PART_BYTES), ticket.capacity(Lane.LARGE_RESPONSES) / VIEWS_MAX);
+        return Math.max(Math.max(heldBytes, Pieces.PART_BYTES),
+                ticket.capacity(Lane.LARGE_RESPONSES) / VIEWS_MAX);
     }
 
     /** Plans and sends the response, as soon as it has the memory. Does not block. */
@@ -85,7 +87,8 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     private void plan() {
         if (plan == null) {
             plan = read.plan(Objects.requireNonNull(view), new Allowance(
-                    call.member().config().limits().responseBytesMax(), EtcdError.TOO_MANY_REQUESTS, memory::growTo));
+                    call.member().config().limits().responseBytesMax(), EtcdError.TOO_MANY_REQUESTS,
+                    memory::growTo));
         }
         plan.step().ifPresentOrElse(this::send, this::planNext);
     }
@@ -93,7 +96,8 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     private void send(Pieces planned) {
         if (planned.bytes() > Integer.MAX_VALUE) {
             call.out().onError(Status.RESOURCE_EXHAUSTED.withDescription(
-                    "trying to send message larger than max (" + planned.bytes() + " vs. " + Integer.MAX_VALUE + ")")
+                    "trying to send message larger than max (" + planned.bytes() + " vs. "
+                            + Integer.MAX_VALUE + ")")
                     .asRuntimeException());
             return;
         }
@@ -110,10 +114,11 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     @Override
     public void next(Consumer<ByteString> part) {
         // The call has its status already. After a failure the part is empty, so that the client sees an incomplete message.
-        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.LONG_READS, reader -> {
-            step(() -> part.accept(pieces.next(Objects.requireNonNull(view))));
-            reader.endOnLoop();
-        });
+        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.LONG_READS,
+                reader -> {
+                    step(() -> part.accept(pieces.next(Objects.requireNonNull(view))));
+                    reader.endOnLoop();
+                });
     }
 
     private void step(Runnable work) {

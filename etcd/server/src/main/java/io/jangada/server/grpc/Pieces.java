@@ -123,7 +123,8 @@ final class Pieces {
     }
 
     private ByteString take(ReadView view, Rows rows) {
-        List<KeyValue> page = RangeReader.page(view, rows.range, rows.count, PART_BYTES).keyValues();
+        List<KeyValue> page = RangeReader.page(view, rows.range, rows.count, PART_BYTES)
+                .keyValues();
         long after = rows.count - page.size();
         if (after > 0) {
             ByteString last = ByteString.copyFrom(page.getLast().key().asReadOnlyByteBuffer()); // A slice would keep its value in memory.
@@ -138,7 +139,8 @@ final class Pieces {
         if (listed.sent + 1 < listed.keys.size()) {
             left.addFirst(new Listed(listed.range, listed.keys, listed.sent + 1));
         }
-        return encoded(RangeResponse.KVS_FIELD_NUMBER, RangeReader.page(view, one, 0, 1).keyValues());
+        return encoded(RangeResponse.KVS_FIELD_NUMBER,
+                RangeReader.page(view, one, 0, 1).keyValues());
     }
 
     private static ByteString encoded(int number, List<KeyValue> keyValues) {

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** A range, with any of its options. Immutable. */
-record RangeRead(LocalMember member, PageCounts counts, RangeRequest request) implements Read<RangeResponse>, LongRead {
+record RangeRead(LocalMember member, PageCounts counts,
+        RangeRequest request) implements Read<RangeResponse>, LongRead {
 
     @Override
     public Shape shape() {
@@ -35,7 +36,9 @@ record RangeRead(LocalMember member, PageCounts counts, RangeRequest request) im
 
     @Override
     public RangeResponse whole(MeteredView view, Allowance allowance) {
-        return (shape() == Shape.LIST ? list(view, allowance) : RangeReader.read(view, request, allowance))
+        return (shape() == Shape.LIST
+                ? list(view, allowance)
+                : RangeReader.read(view, request, allowance))
                 .setHeader(member.header(view.unmetered().revision())).build();
     }
 
@@ -68,7 +71,8 @@ record RangeRead(LocalMember member, PageCounts counts, RangeRequest request) im
     }
 
     private Plan plan(ReadView view, ResponseHeader header, Allowance allowance) {
-        Pieces head = new Pieces().add(RangeResponse.newBuilder().setHeader(header).build().toByteString());
+        Pieces head = new Pieces()
+                .add(RangeResponse.newBuilder().setHeader(header).build().toByteString());
         if (!isInOrder()) {
             return () -> Optional.of(addSelected(view, allowance, head));
         }
@@ -77,16 +81,20 @@ record RangeRead(LocalMember member, PageCounts counts, RangeRequest request) im
     }
 
     private Pieces addMeasured(ReadView view, Measurement found, Pieces head) {
-        long count = found.hasMore() ? counts.count(view, request, found.count(), found.last()) : found.count();
+        long count = found.hasMore()
+                ? counts.count(view, request, found.count(), found.last())
+                : found.count();
         return head.add(RangeResponse.KVS_FIELD_NUMBER, found).add(end(found.hasMore(), count));
     }
 
     private Pieces addSelected(ReadView view, Allowance allowance, Pieces head) {
         if (request.getCountOnly() || !Listing.isPossible(request)) {
-            return head.add(RangeReader.read(RangeReader.Source.of(view), request, allowance).build().toByteString());
+            return head.add(RangeReader.read(RangeReader.Source.of(view), request, allowance)
+                    .build().toByteString());
         }
         Listing listing = Listing.of(view, request, allowance);
-        return head.add(request, listing, member.config().maxRequestBytes()).add(end(listing.hasMore(), listing.count()));
+        return head.add(request, listing, member.config().maxRequestBytes())
+                .add(end(listing.hasMore(), listing.count()));
     }
 
     private static ByteString end(boolean hasMore, long count) {

@@ -83,24 +83,31 @@ final class RangeStream {
         public RangeResponse whole(MeteredView view, Allowance allowance) {
             if (sent == 0) {
                 begunAt = view.unmetered().revision();
-                rest = request.getRevision() > 0 ? request : request.toBuilder().setRevision(begunAt).build();
+                rest = request.getRevision() > 0
+                        ? request
+                        : request.toBuilder().setRevision(begunAt).build();
             }
             // A target without an order sorts too. The last key may come first, so there is only one message.
             isLast = request.getCountOnly() || !RangeReader.isInOrder(request);
-            RangeResponse.Builder part = isLast ? RangeReader.read(view, rest, allowance) : page(view, allowance);
+            RangeResponse.Builder part = isLast
+                    ? RangeReader.read(view, rest, allowance)
+                    : page(view, allowance);
             return (isLast ? part.setHeader(call.member().header(begunAt)) : part).build();
         }
 
         private RangeResponse.Builder page(MeteredView view, Allowance allowance) {
             long left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() - sent;
             RangePage page = view.first(rest.toBuilder().setLimit(Math.min(keys, left)).build(),
-                    call.member().config().maxRequestBytes(), allowance, ResponseMemory.wholeBytesMax(call.ticket()) / 2);
+                    call.member().config().maxRequestBytes(), allowance,
+                    ResponseMemory.wholeBytesMax(call.ticket()) / 2);
             isLast = !page.hasMore() || page.keyValues().size() == left;
             if (!isLast) {
                 return RangeReader.response(page, 0).clearMore();
             }
             return RangeReader.response(page,
-                    sent + (page.hasMore() ? RangeReader.count(view.unmetered(), rest) : page.keyValues().size()));
+                    sent + (page.hasMore()
+                            ? RangeReader.count(view.unmetered(), rest)
+                            : page.keyValues().size()));
         }
 
         @Override
@@ -110,8 +117,10 @@ final class RangeStream {
 
         @Override
         public StatusRuntimeException tooLarge() {
-            return Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: a sorted range stream may have "
-                    + SORTED_BYTES_MAX + " bytes, and this one has more: use Range").asRuntimeException();
+            return Status.RESOURCE_EXHAUSTED
+                    .withDescription("etcdserver: a sorted range stream may have "
+                            + SORTED_BYTES_MAX + " bytes, and this one has more: use Range")
+                    .asRuntimeException();
         }
 
         @Override
@@ -120,7 +129,8 @@ final class RangeStream {
             if (!isLast) {
                 sent += part.getKvsCount();
                 // The key is copied, since a slice would keep its value in memory.
-                rest = RangeReader.after(rest, ByteString.copyFrom(part.getKvsList().getLast().getKey().asReadOnlyByteBuffer()));
+                rest = RangeReader.after(rest, ByteString
+                        .copyFrom(part.getKvsList().getLast().getKey().asReadOnlyByteBuffer()));
                 keys = Math.min(KEYS_MAX, keys * 2);
             }
         }

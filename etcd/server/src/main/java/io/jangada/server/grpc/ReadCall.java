@@ -59,7 +59,8 @@ final class ReadCall<T extends Message> {
 
     private void attempt(ReadView view, ReaderTurn reader) {
         MeteredView metered = new MeteredView(view, reader);
-        Allowance allowance = new Allowance(read.bytesMax(call.member().config().limits().responseBytesMax()),
+        Allowance allowance = new Allowance(
+                read.bytesMax(call.member().config().limits().responseBytesMax()),
                 EtcdError.REQUEST_TOO_LARGE, bytes -> grow(metered, bytes));
         T response;
         try {
@@ -91,7 +92,8 @@ final class ReadCall<T extends Message> {
                 memory.end();
             }
             readIn(Lane.LONG_READS);
-        } else if (missing.lane() == Lane.LARGE_RESPONSES && parts != null && read.shape() == Read.Shape.LIST) {
+        } else if (missing.lane() == Lane.LARGE_RESPONSES && parts != null
+                && read.shape() == Read.Shape.LIST) {
             parts.accept(memory);
         } else {
             long bytes = awaitedBytes(missing.amount());
@@ -102,7 +104,8 @@ final class ReadCall<T extends Message> {
 
     /* The turn doubles with each further wait, so a response that keeps growing cannot starve. */
     private long awaitedBytes(long missingBytes) {
-        boolean isFinalSize = read.shape() == Read.Shape.KEY || missingBytes <= ResponseMemory.FIRST_BYTES;
+        boolean isFinalSize = read.shape() == Read.Shape.KEY
+                || missingBytes <= ResponseMemory.FIRST_BYTES;
         long bytes = hasWaitedForMemory ? 2 * missingBytes : missingBytes;
         return isFinalSize ? bytes : Math.max(bytes, ResponseMemory.wholeBytesMax(call.ticket()));
     }
@@ -112,7 +115,8 @@ final class ReadCall<T extends Message> {
             parts.accept(memory);
         } else {
             memory.end();
-            call.out().onError(error == EtcdError.REQUEST_TOO_LARGE ? read.tooLarge() : error.exception());
+            call.out().onError(
+                    error == EtcdError.REQUEST_TOO_LARGE ? read.tooLarge() : error.exception());
         }
     }
 }

@@ -28,7 +28,8 @@ record ScheduledCall<T>(LocalMember member, Context context, Executor loop, Stre
     }
 
     /** The same, but the call continues on the loop that has received it, if that loop is among {@code loops}. */
-    static <T> ScheduledCall<T> current(LocalMember member, Iterable<EventExecutor> loops, StreamObserver<T> out) {
+    static <T> ScheduledCall<T> current(LocalMember member, Iterable<EventExecutor> loops,
+            StreamObserver<T> out) {
         for (EventExecutor loop : loops) {
             if (loop.inEventLoop()) {
                 return new ScheduledCall<>(member, Context.current(), loop, out);
@@ -61,7 +62,8 @@ record ScheduledCall<T>(LocalMember member, Context context, Executor loop, Stre
 
     /** Whether nobody waits for the response any more. */
     boolean isOver() {
-        return ticket().isClosed() || (out instanceof ServerCallStreamObserver<T> client && client.isCancelled());
+        return ticket().isClosed()
+                || (out instanceof ServerCallStreamObserver<T> client && client.isCancelled());
     }
 
     /** Wraps {@code work} for another thread: it keeps the request's trace, and the client gets an error if it throws. */

@@ -30,8 +30,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** A transaction that only reads. Like a range, it needs no log entry (etcd: Txn). Immutable. */
-record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller caller, TxnRequest request)
-        implements Read<TxnResponse>, LongRead {
+record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller caller,
+        TxnRequest request)
+        implements
+            Read<TxnResponse>,
+            LongRead {
 
     @Override
     public TxnResponse whole(MeteredView metered, Allowance allowance) {
@@ -51,7 +54,8 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
     public Plan plan(ReadView view, Allowance allowance) {
         return () -> {
             List<KeyRange> ranges = new ArrayList<>();
-            Pieces all = pieces(view, reader(view, RangeReader.Source.of(view), ranges, allowance), request,
+            Pieces all = pieces(view, reader(view, RangeReader.Source.of(view), ranges, allowance),
+                    request,
                     member.header(view.revision()), ranges);
             requirePermission(access, caller, ranges);
             return Optional.of(all);
@@ -72,15 +76,17 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
                 RangeRequest range = op.getRequestRange();
                 reader.check(range);
                 ranges.add(new KeyRange(range.getKey(), range.getRangeEnd()));
-                one.add(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, new RangeRead(member, counts, range).pieces(view,
-                        KvMessages.header(view.revision()), reader.allowance()));
+                one.add(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER,
+                        new RangeRead(member, counts, range).pieces(view,
+                                KvMessages.header(view.revision()), reader.allowance()));
             }
             all.add(TxnResponse.RESPONSES_FIELD_NUMBER, one);
         }
         return all;
     }
 
-    private static TxnReader reader(ReadView view, RangeReader.Source source, List<KeyRange> ranges, Allowance allowance) {
+    private static TxnReader reader(ReadView view, RangeReader.Source source, List<KeyRange> ranges,
+            Allowance allowance) {
         return new TxnReader(new RangeReader.Source() {
             @Override
             public RangeResult range(KeyRange range, RangeOptions options) {

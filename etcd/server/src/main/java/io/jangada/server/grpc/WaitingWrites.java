@@ -54,7 +54,8 @@ final class WaitingWrites {
         }
         long timeoutNanos = member.config().requestTimeout().toNanos();
         return sinceNanos.entrySet().stream()
-                .takeWhile(write -> Math.min(now - write.getValue(), now - progressNanos) >= timeoutNanos)
+                .takeWhile(write -> Math.min(now - write.getValue(),
+                        now - progressNanos) >= timeoutNanos)
                 .map(Map.Entry::getKey).toList();
     }
 }

@@ -64,7 +64,8 @@ final class WriteCall {
         }
         beginWait();
         ticket.ask(lane, amount, call.loop(), turn -> call.context()
-                .run(Unexpected.guarded(() -> new Proposal(lane, turn, answer).begin(request), call.out())));
+                .run(Unexpected.guarded(() -> new Proposal(lane, turn, answer).begin(request),
+                        call.out())));
     }
 
     private void beginWait() {
@@ -91,7 +92,9 @@ final class WriteCall {
         Stage before = stage.getAndSet(Stage.ANSWERED);
         waiting.remove(this);
         if (before != Stage.ANSWERED) {
-            call.fail(hasLeader || before == Stage.PROPOSED ? EtcdError.TIMEOUT : EtcdError.NEVER_PROPOSED);
+            call.fail(hasLeader || before == Stage.PROPOSED
+                    ? EtcdError.TIMEOUT
+                    : EtcdError.NEVER_PROPOSED);
         }
     }
 

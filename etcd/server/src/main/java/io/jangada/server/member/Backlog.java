@@ -27,7 +27,8 @@ final class Backlog {
      * member raises that number too. So here the entries must be this member's own, or make its proposals time out.
      */
     boolean isFull(long unappliedEntries) {
-        return bytes.get() >= bytesMax || (unappliedEntries > entriesMax && (isTimingOut || count.get() > entriesMax));
+        return bytes.get() >= bytesMax
+                || (unappliedEntries > entriesMax && (isTimingOut || count.get() > entriesMax));
     }
 
     void add(long commandBytes) {

@@ -65,7 +65,8 @@ final class Proposer {
         backlog.add(encoded.length);
         long now = clock.nanos();
         RequestTrace trace = tracer.begin(Way.PROPOSAL, caller, now);
-        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace, backlog), answer);
+        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace, backlog),
+                answer);
     }
 
     /**

@@ -54,25 +54,33 @@ final class ScheduledMember {
     final KvService kv;
     final LeaseService leases;
     final QueueAccess queues;
-    private final Scheduler scheduler = new Scheduler(new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-            new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of())), virtual.loops().clock()::nanos);
+    private final Scheduler scheduler = new Scheduler(
+            new Capacities(new Sizes(192 << 20, 64 << 20, 2),
+                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of())),
+            virtual.loops().clock()::nanos);
 
     /** The first of {@code members}; the others do not run. */
     ScheduledMember(List<Long> members) throws Exception {
         AuthStore auth = new AuthStore();
         AppliedLog.begin(store, Applier.VERSION);
-        member = virtual.startAmong(members, store, new Applier(store, List.of(), new ApplyObserver() {}, auth));
+        member = virtual.startAmong(members, store,
+                new Applier(store, List.of(), new ApplyObserver() {}, auth));
         AccessGuard access = new AccessGuard(auth, store,
                 new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
                 member::readIndex, call -> Optional.empty());
         Quota quota = new Quota(member);
         ranges = new LongRanges(member, new LongAnswers(new SecureRandom(), bytes -> {}));
         kv = new KvService(member, quota, ranges, access);
-        LeaderDesk desk = new LeaderDesk(member, new LeaseKeeper(virtual.loop(), virtual.loops().clock()),
+        LeaderDesk desk = new LeaderDesk(member,
+                new LeaseKeeper(virtual.loop(), virtual.loops().clock()),
                 new ClusterChanges(member, peer -> true));
-        leases = new LeaseService(member, quota, new SplittableRandom(1), new LeaderCalls(member, desk,
-                (peer, question, patience) -> CompletableFuture.completedFuture(new AskResult.Refused())));
-        queues = new QueueAccess(member, WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(), kv, leases, access);
+        leases = new LeaseService(member, quota, new SplittableRandom(1),
+                new LeaderCalls(member, desk,
+                        (peer, question, patience) -> CompletableFuture
+                                .completedFuture(new AskResult.Refused())));
+        queues = new QueueAccess(member,
+                WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(), kv,
+                leases, access);
         run(5);
     }
 
@@ -85,7 +93,8 @@ final class ScheduledMember {
         ApplyBatch batch = store.beginBatch();
         WriteTxn txn = batch.begin();
         for (int i = 0; i < count; i++) {
-            var ignored = txn.put(ByteString.copyFromUtf8(prefix + i), ByteString.copyFrom(new byte[valueBytes]), 0);
+            var ignored = txn.put(ByteString.copyFromUtf8(prefix + i),
+                    ByteString.copyFrom(new byte[valueBytes]), 0);
         }
         txn.commit();
         batch.commit();
@@ -112,11 +121,13 @@ final class ScheduledMember {
     }
 
     Load.OfLane load(Lane lane) {
-        return scheduler.load().lanes().stream().filter(one -> one.lane() == lane).findAny().orElseThrow();
+        return scheduler.load().lanes().stream().filter(one -> one.lane() == lane).findAny()
+                .orElseThrow();
     }
 
     /** Starts a call on the only connection of {@code client}. */
-    <A, B extends MessageLite> TicketClient<B> call(String client, BiConsumer<A, StreamObserver<B>> method, A request) {
+    <A, B extends MessageLite> TicketClient<B> call(String client,
+            BiConsumer<A, StreamObserver<B>> method, A request) {
         TicketClient<B> call = new TicketClient<>(open(client));
         call.start(() -> method.accept(request, call));
         return call;

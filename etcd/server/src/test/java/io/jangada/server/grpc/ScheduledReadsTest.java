@@ -49,7 +49,8 @@ class ScheduledReadsTest {
     @AfterEach
     void noTurnIsLeft() {
         one.run(1);
-        assertThat(Stream.of(Lane.values()).map(one::load)).allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
+        assertThat(Stream.of(Lane.values()).map(one::load))
+                .allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
     }
 
     private TicketClient<RangeResponse> range(RangeRequest request) {
@@ -57,7 +58,8 @@ class ScheduledReadsTest {
     }
 
     private TicketClient<TxnResponse> txn(RangeRequest request) {
-        return one.call("a", one.kv::txn, TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(request)).build());
+        return one.call("a", one.kv::txn, TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(request)).build());
     }
 
     @Test
@@ -74,12 +76,16 @@ class ScheduledReadsTest {
     void cheapReadsPassTheListsOfTheirConnection(Lane full) {
         one.fill("queue", 2_000, 0);
         Turn occupied = one.occupy(full);
-        List<TicketClient<?>> lists = List.of(range(LIST), txn(LIST), range(prefix("pod").setSortOrder(SortOrder.DESCEND).build()),
+        List<TicketClient<?>> lists = List.of(range(LIST), txn(LIST),
+                range(prefix("pod").setSortOrder(SortOrder.DESCEND).build()),
                 one.call("a", one.kv::rangeStream, LIST));
-        List<TicketClient<?>> cheap = List.of(range(key("pod1").build()), range(prefix("small").build()), txn(prefix("small").build()),
+        List<TicketClient<?>> cheap = List.of(range(key("pod1").build()),
+                range(prefix("small").build()), txn(prefix("small").build()),
                 range(prefix("small").setRevision(one.store.revision() - 1).build()),
-                range(prefix("pod").setCountOnly(true).build()), range(prefix("pod").setLimit(2).build()),
-                range(prefix("queue").setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.DESCEND).setLimit(1).build()),
+                range(prefix("pod").setCountOnly(true).build()),
+                range(prefix("pod").setLimit(2).build()),
+                range(prefix("queue").setSortTarget(SortTarget.CREATE)
+                        .setSortOrder(SortOrder.DESCEND).setLimit(1).build()),
                 one.call("a", one.kv::rangeStream, prefix("small").build()));
         one.run(1);
         assertThat(cheap).allMatch(TicketClient::isOk);
@@ -107,7 +113,8 @@ class ScheduledReadsTest {
     @ValueSource(strings = {"pod", "large"})
     void frozenClientsStayWithinTheMemoryAndGetTheirListsLater(String name) {
         one.fill("large", 2, 700_000);
-        var lists = IntStream.range(0, 40).mapToObj(i -> one.call("agent" + i, one.kv::range, prefix(name).build())).toList();
+        var lists = IntStream.range(0, 40)
+                .mapToObj(i -> one.call("agent" + i, one.kv::range, prefix(name).build())).toList();
         lists.forEach(TicketClient::freeze);
         one.run(1);
         assertThat(one.load(Lane.LARGE_RESPONSES).used()).isBetween(4L << 20, 12L << 20);
@@ -117,16 +124,19 @@ class ScheduledReadsTest {
         }
         var alone = range(prefix(name).build());
         one.run(1);
-        assertThat(lists).allMatch(list -> list.response().equals(alone.response())).anyMatch(TicketClient::hasParts);
+        assertThat(lists).allMatch(list -> list.response().equals(alone.response()))
+                .anyMatch(TicketClient::hasParts);
     }
 
     @Test
     void openViewsAreBoundedAndCancelledListsFreeTheirTurns() {
-        var lists = IntStream.range(0, 300).mapToObj(i -> one.call("agent" + i, one.kv::range, LIST)).toList();
+        var lists = IntStream.range(0, 300)
+                .mapToObj(i -> one.call("agent" + i, one.kv::range, LIST)).toList();
         lists.forEach(TicketClient::freeze);
         one.run(1);
 
-        assertThat(lists.stream().filter(TicketClient::hasParts).count()).isLessThanOrEqualTo(PartedAnswer.VIEWS_MAX);
+        assertThat(lists.stream().filter(TicketClient::hasParts).count())
+                .isLessThanOrEqualTo(PartedAnswer.VIEWS_MAX);
         assertThat(one.load(Lane.LARGE_RESPONSES).waiting()).isPositive();
         lists.forEach(TicketClient::cancel);
     }
@@ -144,7 +154,8 @@ class ScheduledReadsTest {
         one.run(1);
 
         assertThat(latest.response().getKvsCount()).isEqualTo(PODS + 1);
-        assertThat(stream.responses.stream().flatMap(part -> part.getRangeResponse().getKvsList().stream()).toList())
+        assertThat(stream.responses.stream()
+                .flatMap(part -> part.getRangeResponse().getKvsList().stream()).toList())
                 .isEqualTo(latest.response().getKvsList());
         assertThat(older.status()).contains(Status.Code.OUT_OF_RANGE);
     }
@@ -154,8 +165,9 @@ class ScheduledReadsTest {
         one.fill("large", 3, 1_000_000);
         long before = one.store.revision();
         Turn occupied = one.occupy(Lane.LARGE_RESPONSES);
-        var deletion = one.call("a", one.kv::deleteRange, DeleteRangeRequest.newBuilder().setKey(prefix("large").getKey())
-                .setRangeEnd(prefix("large").getRangeEnd()).setPrevKv(true).build());
+        var deletion = one.call("a", one.kv::deleteRange,
+                DeleteRangeRequest.newBuilder().setKey(prefix("large").getKey())
+                        .setRangeEnd(prefix("large").getRangeEnd()).setPrevKv(true).build());
         one.run(20);
         assertThat(one.store.revision()).isEqualTo(before);
 
@@ -176,7 +188,8 @@ class ScheduledReadsTest {
         one.run(1);
 
         assertThat(last.hasParts()).isTrue();
-        assertThat(last.response().getKvsList()).extracting(found -> found.getKey().toStringUtf8()).containsExactly("large8", "large7");
+        assertThat(last.response().getKvsList()).extracting(found -> found.getKey().toStringUtf8())
+                .containsExactly("large8", "large7");
         assertThat(last.response().getMore()).isTrue();
         assertThat(last.response().getCount()).isEqualTo(9);
     }
@@ -195,14 +208,17 @@ class ScheduledReadsTest {
 
         occupied.end();
         one.run(1);
-        assertThat(observer.responses).extracting(leader -> leader.getKv().getValue().size()).containsExactly(1, 100_000, 2);
+        assertThat(observer.responses).extracting(leader -> leader.getKv().getValue().size())
+                .containsExactly(1, 100_000, 2);
     }
 
     @Test
     void hashWaitsForALongReader() {
-        try (SnapshotStreams backups = new SnapshotStreams(one.member, new LongAnswers(new SecureRandom(), bytes -> {}))) {
+        try (SnapshotStreams backups = new SnapshotStreams(one.member,
+                new LongAnswers(new SecureRandom(), bytes -> {}))) {
             Turn occupied = one.occupy(Lane.LONG_READS);
-            var hash = one.call("a", new MaintenanceService(one.member, backups)::hashKV, HashKVRequest.getDefaultInstance());
+            var hash = one.call("a", new MaintenanceService(one.member, backups)::hashKV,
+                    HashKVRequest.getDefaultInstance());
             one.run(1);
             assertThat(hash.status()).isEmpty();
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScheduledWritesTest {
     private static final int IN_FLIGHT = 1_024;
     private static final PutRequest PUT = AppliedLog.put("key", 1, 0).getPut();
-    private static final LockRequest LOCK = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("k")).build();
+    private static final LockRequest LOCK = LockRequest.newBuilder()
+            .setName(ByteString.copyFromUtf8("k")).build();
 
     private final ScheduledMember one = new ScheduledMember(List.of(1L));
 
@@ -71,7 +72,8 @@ class ScheduledWritesTest {
         ScheduledMember alone = new ScheduledMember(List.of(1L, 2L, 3L));
         PutRequest put = AppliedLog.put("key", 8_000, 0).getPut();
         var puts = Stream.generate(() -> alone.call("a", alone.kv::put, put)).limit(400).toList();
-        var grant = alone.call("a", alone.leases::leaseGrant, LeaseGrantRequest.getDefaultInstance());
+        var grant = alone.call("a", alone.leases::leaseGrant,
+                LeaseGrantRequest.getDefaultInstance());
         alone.run(6);
         assertThat(puts).allMatch(waiting -> waiting.status().isEmpty());
 
@@ -86,12 +88,16 @@ class ScheduledWritesTest {
         one.fill("k", 3_000, 1);
         one.fill("queue", 50, 0);
         Turn occupied = one.occupy(full);
-        List<TicketClient<?>> slow = List.of(one.call("a", one.kv::txn, AppliedLog.comparison(1).getTxn()),
+        List<TicketClient<?>> slow = List.of(
+                one.call("a", one.kv::txn, AppliedLog.comparison(1).getTxn()),
                 one.call("a", one.kv::deleteRange, AppliedLog.deletion().getDeleteRange()));
         for (int second = 0; second < 10; second++) {
-            var mutex = one.call("a", one.kv::txn, TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
-                    .addSuccess(RequestOp.newBuilder().setRequestRange(
-                            prefix("queue").setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND).setLimit(1))).build());
+            var mutex = one.call("a", one.kv::txn,
+                    TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
+                            .addSuccess(RequestOp.newBuilder().setRequestRange(
+                                    prefix("queue").setSortTarget(SortTarget.CREATE)
+                                            .setSortOrder(SortOrder.ASCEND).setLimit(1)))
+                            .build());
             one.run(1);
             assertThat(mutex.isOk()).isTrue();
         }
@@ -105,7 +111,8 @@ class ScheduledWritesTest {
     @Test
     void twoTransactionsWithManyOperationsFillTheirLane() {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        IntStream.range(0, 128).forEach(i -> txn.addSuccessBuilder().setRequestPut(AppliedLog.put("k" + i, 1, 0).getPut()));
+        IntStream.range(0, 128).forEach(
+                i -> txn.addSuccessBuilder().setRequestPut(AppliedLog.put("k" + i, 1, 0).getPut()));
         var all = Stream.generate(() -> one.call("a", one.kv::txn, txn.build())).limit(5).toList();
         assertThat(one.load(Lane.LARGE_WRITES).waiting()).isEqualTo(3);
 
@@ -119,10 +126,15 @@ class ScheduledWritesTest {
         long before = one.store.revision();
         Turn occupied = one.occupy(Lane.LARGE_RESPONSES);
         ByteString key = key("large0").getKey();
-        List<TicketClient<?>> writes = List.of(one.call("a", one.kv::put, PUT.toBuilder().setKey(key).setPrevKv(true).build()),
-                one.call("a", one.kv::deleteRange, DeleteRangeRequest.newBuilder().setKey(key).setPrevKv(true).build()),
-                one.call("a", one.kv::txn, TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
-                        .addSuccess(RequestOp.newBuilder().setRequestRange(key("large0"))).build()));
+        List<TicketClient<?>> writes = List.of(
+                one.call("a", one.kv::put, PUT.toBuilder().setKey(key).setPrevKv(true).build()),
+                one.call("a", one.kv::deleteRange,
+                        DeleteRangeRequest.newBuilder().setKey(key).setPrevKv(true).build()),
+                one.call("a", one.kv::txn,
+                        TxnRequest.newBuilder()
+                                .addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
+                                .addSuccess(RequestOp.newBuilder().setRequestRange(key("large0")))
+                                .build()));
         one.run(1);
         assertThat(one.store.revision()).isEqualTo(before);
 
@@ -141,7 +153,8 @@ class ScheduledWritesTest {
 
         var ignored = one.occupy(Lane.SMALL_WRITES);
         next.cancel();
-        var compaction = one.call("a", one.kv::compact, CompactionRequest.newBuilder().setRevision(2).build());
+        var compaction = one.call("a", one.kv::compact,
+                CompactionRequest.newBuilder().setRevision(2).build());
         one.run(1);
         assertThat(AppliedLog.count(one.store)).isOne();
         assertThat(compaction.isOk()).isTrue();

@@ -21,7 +21,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** A client with its transport. It counts responses on its ticket as a client port does. */
-final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver<T> implements AnswerStream.Transport {
+final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver<T>
+        implements
+            AnswerStream.Transport {
     final Ticket ticket;
     final List<T> responses = new ArrayList<>();
     private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
@@ -89,7 +91,10 @@ final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver
 
     private void readParts(LongAnswer answer, ByteString read, T empty) {
         if (read.size() < answer.bytes()) {
-            answer.next(part -> send(part.size(), part.isEmpty() ? this::reset : () -> readParts(answer, read.concat(part), empty)));
+            answer.next(part -> send(part.size(),
+                    part.isEmpty()
+                            ? this::reset
+                            : () -> readParts(answer, read.concat(part), empty)));
             return;
         }
         assertThat(read.size()).isEqualTo(answer.bytes());

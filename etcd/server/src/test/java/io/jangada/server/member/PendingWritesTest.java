@@ -69,7 +69,9 @@ class PendingWritesTest {
         MvccStore store = MvccStore.open(new MemoryBackend());
         LocalMember usual = virtual.startAmong(members, store,
                 new Applier(store, List.of(), new ApplyObserver() {}));
-        return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).maxRequestBytes(1_200).build(), 1, 1, store, usual.node(), usual.loop(),
+        return new LocalMember(
+                ServerConfig.builder("m", Path.of("/unused")).maxRequestBytes(1_200).build(), 1, 1,
+                store, usual.node(), usual.loop(),
                 virtual.loops().clock(), usual.readers(), usual.readers(), SIZES);
     }
 

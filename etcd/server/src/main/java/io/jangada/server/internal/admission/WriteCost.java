@@ -36,7 +36,8 @@ public record WriteCost(long rows, long responseBytes) {
     }
 
     private static long rows(TxnRequest txn) {
-        return Math.max((long) OPERATION_ROWS * txn.getCompareCount(), Math.max(rows(txn.getSuccessList()), rows(txn.getFailureList())));
+        return Math.max((long) OPERATION_ROWS * txn.getCompareCount(),
+                Math.max(rows(txn.getSuccessList()), rows(txn.getFailureList())));
     }
 
     private static long rows(List<RequestOp> ops) {
@@ -83,12 +84,15 @@ public record WriteCost(long rows, long responseBytes) {
 
     /** The lane for the write, whose request has {@code requestBytes}. */
     public Lane lane(long requestBytes) {
-        return requestBytes <= Lane.SMALL_BYTES_MAX && rows <= SMALL_ROWS_MAX ? Lane.SMALL_WRITES : Lane.LARGE_WRITES;
+        return requestBytes <= Lane.SMALL_BYTES_MAX && rows <= SMALL_ROWS_MAX
+                ? Lane.SMALL_WRITES
+                : Lane.LARGE_WRITES;
     }
 
     /** The write's part of its lane, which has {@code capacity}. */
     public long amount(long requestBytes, long capacity) {
         long laneRows = rows <= SMALL_ROWS_MAX ? OPERATIONS_IN_FLIGHT * OPERATION_ROWS : LANE_ROWS;
-        return Math.max(requestBytes, Math.ceilDiv(capacity * Math.clamp(rows, OPERATION_ROWS, laneRows), laneRows));
+        return Math.max(requestBytes,
+                Math.ceilDiv(capacity * Math.clamp(rows, OPERATION_ROWS, laneRows), laneRows));
     }
 }

@@ -51,7 +51,8 @@ public final class WriteSurvey {
         for (RangeRequest range : held.returned()) {
             bytes += addReturned(range, returnedBytesMax - bytes);
         }
-        boolean surelyFits = bytes <= returnedBytesMax && Applier.version(view) >= RequestAdmission.BOUNDED_VERSION;
+        boolean surelyFits = bytes <= returnedBytesMax
+                && Applier.version(view) >= RequestAdmission.BOUNDED_VERSION;
         for (RangeRequest range : held.deleted()) {
             bytes += addDeleted(range, entryBytesMax - bytes);
         }
@@ -76,13 +77,15 @@ public final class WriteSurvey {
     }
 
     private long addDeleted(RangeRequest range, long leftBytes) {
-        Size size = measure(range, found -> Allowance.deletionBytes(found.count, found.bytes) > leftBytes);
+        Size size = measure(range,
+                found -> Allowance.deletionBytes(found.count, found.bytes) > leftBytes);
         cost = cost.plus(WriteCost.ofDeleted(size.count));
         return Allowance.deletionBytes(size.count, size.bytes);
     }
 
     private void addCompared(RangeRequest range) {
-        Size size = measure(range, found -> cost.plus(WriteCost.ofScanned(found.count, found.bytes)).rows() >= WriteCost.LANE_ROWS);
+        Size size = measure(range, found -> cost.plus(WriteCost.ofScanned(found.count, found.bytes))
+                .rows() >= WriteCost.LANE_ROWS);
         cost = cost.plus(WriteCost.ofScanned(size.count, size.bytes));
     }
 
@@ -103,7 +106,8 @@ public final class WriteSurvey {
     }
 
     private RangeSize page(RangeRequest range, long keysMax) {
-        if (measuredRows > SHORT_ROWS_MAX || (range.getRevision() > 0 && !range.getRangeEnd().isEmpty())) {
+        if (measuredRows > SHORT_ROWS_MAX
+                || (range.getRevision() > 0 && !range.getRangeEnd().isEmpty())) {
             becomeLong.run();
         }
         try {
