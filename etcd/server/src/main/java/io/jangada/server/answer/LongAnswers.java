@@ -57,7 +57,7 @@ public final class LongAnswers {
         this.sent = sent;
     }
 
-    /** The first interceptor for calls that do not come through a client port, such as those of the JSON gateway. */
+    /** The first interceptor for calls that do not come through a client port, such as those of gRPC's in-process server. */
     public static ServerInterceptor withoutPort() {
         return new ServerInterceptor() {
             @Override
