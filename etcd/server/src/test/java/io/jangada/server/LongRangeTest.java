@@ -186,7 +186,8 @@ class LongRangeTest {
 
     @Test
     void unreadLongRangeDoesNotBlockOthers() throws Exception {
-        try (RawHttp2 frozen = new RawHttp2(member.server().clientAddresses().getFirst().getPort(), 0)) {
+        try (RawHttp2 frozen = new RawHttp2(member.server().clientAddresses().getFirst().getPort(),
+                0)) {
             for (int stream = 1; stream < 200; stream += 2) {
                 frozen.call(stream, "etcdserverpb.KV/Range", ALL);
             }
@@ -332,24 +333,30 @@ class LongRangeTest {
     @Test
     @Tag("thorough")
     void longTransactionAndDeletionAreSentAsJson() throws Exception {
-        JsonFormat.Printer printer = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+        JsonFormat.Printer printer = JsonFormat.printer().preservingProtoFieldNames()
+                .omittingInsignificantWhitespace();
         RangeRequest range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("json"))
                 .setRangeEnd(ByteString.copyFromUtf8("jsoo")).build();
         for (int i = 0; i < 15; i++) {
             assertThat(kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("json" + i))
-                    .setValue(ByteString.copyFrom(new byte[1 << 20])).build()).hasHeader()).isTrue();
+                    .setValue(ByteString.copyFrom(new byte[1 << 20])).build()).hasHeader())
+                    .isTrue();
         }
         TxnRequest inner = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
                 .setRequestRange(range.toBuilder().setSortOrder(SortOrder.DESCEND))).build();
-        TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
-                .addSuccess(RequestOp.newBuilder().setRequestRange(range.toBuilder().setLimit(1))).build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(range.toBuilder().setLimit(1)))
+                .build();
         assertThat(json("txn", printer.print(txn))).isEqualTo(printer.print(kv.txn(txn)));
 
         RangeResponse before = range(range);
-        assertThat(json("deleterange", printer.print(DeleteRangeRequest.newBuilder().setKey(range.getKey())
-                .setRangeEnd(range.getRangeEnd()).setPrevKv(true))))
+        assertThat(json("deleterange",
+                printer.print(DeleteRangeRequest.newBuilder().setKey(range.getKey())
+                        .setRangeEnd(range.getRangeEnd()).setPrevKv(true))))
                 .isEqualTo(printer.print(DeleteRangeResponse.newBuilder()
-                        .setHeader(before.getHeader().toBuilder().setRevision(before.getHeader().getRevision() + 1))
+                        .setHeader(before.getHeader().toBuilder()
+                                .setRevision(before.getHeader().getRevision() + 1))
                         .setDeleted(before.getCount()).addAllPrevKvs(before.getKvsList())));
     }
 

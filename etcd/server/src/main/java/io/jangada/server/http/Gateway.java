@@ -88,11 +88,13 @@ final class Gateway implements HttpEndpoint {
         var requests = new GatewayRequests(route, exchange.ticket(), () -> {});
         requests.add(exchange.body().take());
         requests.end();
-        var ignored = start(exchange, route, new LocalCall.Origin(exchange.context().channel(), metadata, nanos.orElse(0),
-                exchange.ticket(), requests, new LinesSink(exchange, route)));
+        var ignored = start(exchange, route,
+                new LocalCall.Origin(exchange.context().channel(), metadata, nanos.orElse(0),
+                        exchange.ticket(), requests, new LinesSink(exchange, route)));
     }
 
-    private LocalCall<?, ?> start(HttpExchange exchange, GatewayRoute route, LocalCall.Origin origin) {
+    private LocalCall<?, ?> start(HttpExchange exchange, GatewayRoute route,
+            LocalCall.Origin origin) {
         LocalCall<?, ?> call = services.call(route.method(), origin);
         exchange.onClose(call::cancel);
         exchange.onRefusal(call::refused);
@@ -108,8 +110,9 @@ final class Gateway implements HttpEndpoint {
         @Nullable
         GatewaySocket socket = GatewaySocket.open(exchange, route, messageBytesMax);
         if (socket != null) {
-            socket.start(start(exchange, route, new LocalCall.Origin(exchange.context().channel(), exchange.metadata(), 0,
-                    exchange.ticket(), socket.requests(), socket)));
+            socket.start(start(exchange, route,
+                    new LocalCall.Origin(exchange.context().channel(), exchange.metadata(), 0,
+                            exchange.ticket(), socket.requests(), socket)));
         }
     }
 }

@@ -79,7 +79,8 @@ final class GatewayRequests implements LocalCall.Requests {
             }
             return request;
         } catch (InvalidProtocolBufferException | JsonParseException malformed) {
-            throw Status.INVALID_ARGUMENT.withDescription(GatewayRoute.reason(malformed)).asException();
+            throw Status.INVALID_ARGUMENT.withDescription(GatewayRoute.reason(malformed))
+                    .asException();
         }
     }
 
@@ -131,8 +132,10 @@ final class GatewayRequests implements LocalCall.Requests {
         }
         long countMax = ticket.capacity(Lane.OPEN_CALLS) / TREE_VALUE_BYTES;
         if (count > countMax) {
-            throw Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large: it has " + count
-                    + " JSON values, and this member has memory for " + countMax).asException();
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("etcdserver: request is too large: it has " + count
+                            + " JSON values, and this member has memory for " + countMax)
+                    .asException();
         }
         Turn turn = text.turn();
         if (turn != null) {

@@ -218,7 +218,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             if (part instanceof HttpContent content) {
                 ByteBuf data = content.content();
                 while (data.isReadable()) {
-                    written = writePiece(data.readRetainedSlice(Math.min(PIECE_BYTES, data.readableBytes())));
+                    written = writePiece(
+                            data.readRetainedSlice(Math.min(PIECE_BYTES, data.readableBytes())));
                 }
                 data.release();
             }
@@ -234,7 +235,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         private ChannelFuture writePiece(ByteBuf piece) {
             int bytes = piece.readableBytes();
             return encoder.writeData(context, stream.id(), piece, 0, false,
-                    context.newPromise().addListener(done -> exchange.ticket().sent(done.isSuccess() ? bytes : 0)));
+                    context.newPromise().addListener(
+                            done -> exchange.ticket().sent(done.isSuccess() ? bytes : 0)));
         }
 
         @Override

@@ -46,7 +46,8 @@ final class HttpBytes extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf data = (ByteBuf) message;
         while (data.readableBytes() > HttpOutput.PIECE_BYTES) {
-            writePiece(context, data.readRetainedSlice(HttpOutput.PIECE_BYTES), context.newPromise());
+            writePiece(context, data.readRetainedSlice(HttpOutput.PIECE_BYTES),
+                    context.newPromise());
         }
         writePiece(context, data, promise.unvoid());
     }

@@ -83,7 +83,9 @@ final class HttpExchange {
                 ? "/v3/" + clean.substring(V3_BETA.length())
                 : clean;
         this.parameters = parameters(uri.rawQuery());
-        this.metadata = isWebSocket() ? GatewayMetadata.ofWebSocket(headers()) : GatewayMetadata.of(headers());
+        this.metadata = isWebSocket()
+                ? GatewayMetadata.ofWebSocket(headers())
+                : GatewayMetadata.of(headers());
         this.ticket = ClientChannel.openCall(context().channel(), metadata, this::refused);
         this.body = new RequestText(ticket, this::later, http.bodyBytesMax(), this::gotTurn);
         ticket.hold(bytesOf(request));
@@ -101,7 +103,8 @@ final class HttpExchange {
 
     /** Asks for the body's turn, if the headers announce a large one. */
     void expectBody() {
-        if (request.decoderResult().isSuccess() && !body.expect(HttpUtil.getContentLength(request, 0L))) {
+        if (request.decoderResult().isSuccess()
+                && !body.expect(HttpUtil.getContentLength(request, 0L))) {
             refuseAsTooLarge();
         }
     }
@@ -339,7 +342,8 @@ final class HttpExchange {
     ChannelFuture piece(ByteBuf json) {
         if (!over && !hasBegun) {
             hasBegun = true;
-            HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
+                    HttpResponseStatus.OK);
             describe(response, JSON);
             HttpUtil.setTransferEncodingChunked(response, !isOld(request));
             var ignored = output.write(response);

@@ -106,7 +106,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
             return;
         }
         if (HttpUtil.is100ContinueExpected(head)) {
-            var ignored = context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            var ignored = context().writeAndFlush(
+                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         } else if (head.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
             exchange.send(HttpResponseStatus.EXPECTATION_FAILED, HttpExchange.TEXT, "");
         }
@@ -127,7 +128,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     }
 
     private void adjustReading() {
-        context().channel().config().setAutoRead(waiting.isEmpty() && (current == null || !current.isWaiting()));
+        context().channel().config()
+                .setAutoRead(waiting.isEmpty() && (current == null || !current.isWaiting()));
     }
 
     private void countUndecoded(int readBytes) {
@@ -141,11 +143,13 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
 
     private void hold(long more) {
         heldBytes += more;
-        ClientChannel.of(context().channel()).ifPresent(client -> client.holdHeaders(Math.clamp(heldBytes, 0, Integer.MAX_VALUE)));
+        ClientChannel.of(context().channel()).ifPresent(
+                client -> client.holdHeaders(Math.clamp(heldBytes, 0, Integer.MAX_VALUE)));
     }
 
     private static long bytesOf(HttpObject message) {
-        return MESSAGE_BYTES + (message instanceof HttpRequest head ? HttpExchange.bytesOf(head) : 0)
+        return MESSAGE_BYTES
+                + (message instanceof HttpRequest head ? HttpExchange.bytesOf(head) : 0)
                 + (message instanceof HttpContent content ? content.content().readableBytes() : 0);
     }
 
@@ -184,7 +188,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     private void linger() {
         Channel channel = context().channel();
         channel.config().setAutoRead(true);
-        if (channel instanceof DuplexChannel duplex && channel.pipeline().get(SslHandler.class) == null) {
+        if (channel instanceof DuplexChannel duplex
+                && channel.pipeline().get(SslHandler.class) == null) {
             var ignored = duplex.shutdownOutput();
         }
         ChannelTimers.schedule(channel, () -> {

@@ -36,7 +36,8 @@ record LinesSink(HttpExchange exchange, GatewayRoute route) implements JsonSink 
     public void failed(Status status) {
         String json = route.error(status);
         if (exchange.hasBegun()) {
-            var ignored = exchange.piece(Unpooled.copiedBuffer(json + "\n", StandardCharsets.UTF_8));
+            var ignored = exchange
+                    .piece(Unpooled.copiedBuffer(json + "\n", StandardCharsets.UTF_8));
             exchange.end();
         } else {
             exchange.send(GatewayError.httpStatus(status.getCode()), HttpExchange.JSON, json);

@@ -36,7 +36,8 @@ public final class LocalChannel implements AutoCloseable {
      */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
-    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers, ResponseBudget budget) {
+    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers,
+            ResponseBudget budget) {
         this(services, tracers);
     }
 

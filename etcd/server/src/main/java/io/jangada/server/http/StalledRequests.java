@@ -47,7 +47,8 @@ final class StalledRequests extends IdleStateHandler {
     }
 
     @Override
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)
+            throws Exception {
         waitingWrites++;
         super.write(context, message, promise.unvoid().addListener(done -> waitingWrites--));
     }

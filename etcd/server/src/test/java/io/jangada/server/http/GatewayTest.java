@@ -63,12 +63,16 @@ class GatewayTest {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[300 << 10]);
     private static final String BASE64 = Base64.getEncoder().encodeToString(LARGE.toByteArray());
     private static final String LARGE_PUT = "{\"value\":\"" + BASE64 + "\"}";
-    private static final RangeResponse LIST = RangeResponse.newBuilder().addKvs(KeyValue.newBuilder().setValue(LARGE)).build();
+    private static final RangeResponse LIST = RangeResponse.newBuilder()
+            .addKvs(KeyValue.newBuilder().setValue(LARGE)).build();
     private static final String LAST_CHUNK = "\r\n0\r\n\r\n";
 
-    private final Scheduler scheduler = new Scheduler(new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-            new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1))), () -> 0);
-    private final Ticket other = scheduler.openCall(new ClientName(ClientName.Kind.USER, "other"), this, () -> {});
+    private final Scheduler scheduler = new Scheduler(
+            new Capacities(new Sizes(192 << 20, 64 << 20, 2),
+                    new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1))),
+            () -> 0);
+    private final Ticket other = scheduler.openCall(new ClientName(ClientName.Kind.USER, "other"),
+            this, () -> {});
     private final Keys keys = new Keys();
     private final Events events = new Events();
     private final HttpConnection client;
@@ -77,7 +81,10 @@ class GatewayTest {
         GatedRegistry registry = new GatedRegistry();
         registry.open(List.of(keys, events), List.of());
         HttpAccess access = new HttpAccess(HttpConfig.DEFAULT);
-        var routes = new HttpRoutes(Map.of("/livez", probe -> probe.send(HttpResponseStatus.OK, HttpExchange.TEXT, "ok")), "/v3/",
+        var routes = new HttpRoutes(
+                Map.of("/livez",
+                        probe -> probe.send(HttpResponseStatus.OK, HttpExchange.TEXT, "ok")),
+                "/v3/",
                 new Gateway(new LocalChannel(registry, Services.UNTRACED), access, BODY_BYTES_MAX));
         client = new HttpConnection(new HttpPipeline(access, routes, BODY_BYTES_MAX, STALL));
         new ClientChannels(scheduler, new AuthStore(), false).add(client.channel);
@@ -87,7 +94,8 @@ class GatewayTest {
     void closedConnectionHoldsNothing() {
         client.close();
         other.close();
-        assertThat(scheduler.load().lanes()).allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
+        assertThat(scheduler.load().lanes())
+                .allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
     }
 
     @ParameterizedTest
@@ -96,10 +104,13 @@ class GatewayTest {
         Turn full = fill(Lane.LARGE_REQUESTS);
         switch (form) {
             case "length" -> post("kv/put", LARGE_PUT);
-            case "chunks" -> client.say("POST /v3/kv/put HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
-                    + Integer.toHexString(LARGE_PUT.length()) + "\r\n" + LARGE_PUT + LAST_CHUNK);
+            case "chunks" ->
+                client.say("POST /v3/kv/put HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
+                        + Integer.toHexString(LARGE_PUT.length()) + "\r\n" + LARGE_PUT
+                        + LAST_CHUNK);
             case "frame" -> webSocket("kv/put", frame(0x81, LARGE_PUT));
-            default -> webSocket("kv/put", frame(0x01, "{\"value\":\"") + frame(0, "A".repeat(1024)).repeat(400) + frame(0x80, "\"}"));
+            default -> webSocket("kv/put", frame(0x01, "{\"value\":\"")
+                    + frame(0, "A".repeat(1024)).repeat(400) + frame(0x80, "\"}"));
         }
         client.pass(STALL.multipliedBy(3));
         assertThat(client.unsentBytes()).isGreaterThan(LARGE_PUT.length() - (48 << 10));
@@ -107,7 +118,8 @@ class GatewayTest {
         full.end();
         client.run();
         assertThat(keys.values).containsExactly(LARGE);
-        assertThat(used(Lane.LARGE_REQUESTS)).as("the request, without its text").isBetween(300L << 10, 301L << 10);
+        assertThat(used(Lane.LARGE_REQUESTS)).as("the request, without its text")
+                .isBetween(300L << 10, 301L << 10);
         keys.answerPut();
         assertThat(client.heard()).contains("{}");
         assertThat(used(Lane.LARGE_REQUESTS)).isZero();
@@ -124,7 +136,8 @@ class GatewayTest {
 
         full.end();
         assertThat(client.heard()).contains(windowUpdate);
-        client.say(http2Frame(Http2FrameTypes.DATA, 0, 1, " ".repeat(10_000)).repeat(4) + http2Frame(Http2FrameTypes.DATA, 1, 1, ""));
+        client.say(http2Frame(Http2FrameTypes.DATA, 0, 1, " ".repeat(10_000)).repeat(4)
+                + http2Frame(Http2FrameTypes.DATA, 1, 1, ""));
         keys.answerPut();
         assertThat(client.heard()).contains("{}");
         assertThat(used(Lane.LARGE_REQUESTS)).isZero();
@@ -132,7 +145,8 @@ class GatewayTest {
 
     @Test
     void smallRequestsAndProbesDoNotWait() {
-        Stream.of(Lane.LARGE_REQUESTS, Lane.SMALL_RESPONSES, Lane.LARGE_RESPONSES).forEach(this::fill);
+        Stream.of(Lane.LARGE_REQUESTS, Lane.SMALL_RESPONSES, Lane.LARGE_RESPONSES)
+                .forEach(this::fill);
         client.say("GET /livez HTTP/1.1\r\n\r\n");
         assertThat(client.heard()).endsWith("ok");
         post("kv/put", "{}");
@@ -161,7 +175,8 @@ class GatewayTest {
     @Test
     void requestWithTooManyValuesIsRefusedBeforeItIsParsed() {
         post("kv/put", "{\"x\":[" + "{},".repeat(40_000) + "{}]}");
-        assertThat(client.heard()).startsWith("HTTP/1.1 400").contains("it has 80003 JSON values, and this member has memory for ");
+        assertThat(client.heard()).startsWith("HTTP/1.1 400")
+                .contains("it has 80003 JSON values, and this member has memory for ");
         assertThat(keys.values).isEmpty();
     }
 
@@ -196,11 +211,13 @@ class GatewayTest {
         client.read(0);
         post("kv/range", "{}");
         long encodedBytes = isLong ? Keys.PART_BYTES : LARGE.size();
-        assertThat(used(Lane.LARGE_RESPONSES)).isBetween(encodedBytes + (32 << 10), encodedBytes + (64 << 10));
+        assertThat(used(Lane.LARGE_RESPONSES)).isBetween(encodedBytes + (32 << 10),
+                encodedBytes + (64 << 10));
 
         client.read(Long.MAX_VALUE);
         assertThat(client.heard()).endsWith(LAST_CHUNK);
-        assertThat(client.heard().replaceAll("\r\n\\p{XDigit}{1,5}\r\n", "")).endsWith("\n{\"kvs\":[{\"value\":\"" + BASE64 + "\"}]}\r\n");
+        assertThat(client.heard().replaceAll("\r\n\\p{XDigit}{1,5}\r\n", ""))
+                .endsWith("\n{\"kvs\":[{\"value\":\"" + BASE64 + "\"}]}\r\n");
         assertThat(used(Lane.LARGE_RESPONSES)).isZero();
     }
 
@@ -240,7 +257,9 @@ class GatewayTest {
 
         client.read(Long.MAX_VALUE);
         assertThat(client.heard().split("\r\n", -1)).as("one chunk for each line")
-                .filteredOn(("{\"result\":{\"events\":[{\"kv\":{\"value\":\"" + BASE64 + "\"}}]}}\n")::equals).hasSize(3);
+                .filteredOn(("{\"result\":{\"events\":[{\"kv\":{\"value\":\"" + BASE64
+                        + "\"}}]}}\n")::equals)
+                .hasSize(3);
         assertThat(used(Lane.LARGE_RESPONSES)).isZero();
     }
 
@@ -291,7 +310,8 @@ class GatewayTest {
 
     @Test
     void everyRequestOfABodyIsSent() {
-        post("watch", "{\"create_request\":{}}\n{\"cancel_request\":{\"watch_id\":3}} {}" + " ".repeat(50_000));
+        post("watch", "{\"create_request\":{}}\n{\"cancel_request\":{\"watch_id\":3}} {}"
+                + " ".repeat(50_000));
         assertThat(events.requests).hasSize(3);
         assertThat(events.requests.get(1).getCancelRequest().getWatchId()).isEqualTo(3);
         assertThat(used(Lane.LARGE_REQUESTS)).as("a watch keeps no turn").isZero();
@@ -301,16 +321,19 @@ class GatewayTest {
     @ValueSource(strings = {"{\"create_request\":{}} nonsense}", "[", "{\"create_request\":7}"})
     void malformedRequestEndsTheCall(String text) {
         post("watch", text.equals("[") ? text.repeat(50_000) : text);
-        assertThat(client.heard()).startsWith("HTTP/1.1 400").doesNotContain("Exception", "://", "\\n");
+        assertThat(client.heard()).startsWith("HTTP/1.1 400").doesNotContain("Exception", "://",
+                "\\n");
         assertThat(events.isCancelled).isTrue();
     }
 
     private void post(String path, String body) {
-        client.say("POST /v3/" + path + " HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+        client.say("POST /v3/" + path + " HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                + body);
     }
 
     private void webSocket(String path, String frames) {
-        client.say("GET /v3/" + path + " HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+        client.say("GET /v3/" + path
+                + " HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
                 + "Sec-WebSocket-Key: a2V5\r\n\r\n");
         client.say(frames);
     }
@@ -331,13 +354,17 @@ class GatewayTest {
     /** Begins a POST on stream 1. */
     private void http2(String path, String header, String value) throws Http2Exception {
         ByteBuf block = Unpooled.buffer();
-        new DefaultHttp2HeadersEncoder().encodeHeaders(1, new DefaultHttp2Headers().method("POST").scheme("http").path(path).set(header, value), block);
-        client.say("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2Frame(Http2FrameTypes.SETTINGS, 0, 0, "")
-                + http2Frame(Http2FrameTypes.HEADERS, 4, 1, block.toString(StandardCharsets.ISO_8859_1)));
+        new DefaultHttp2HeadersEncoder().encodeHeaders(1, new DefaultHttp2Headers().method("POST")
+                .scheme("http").path(path).set(header, value), block);
+        client.say(
+                "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2Frame(Http2FrameTypes.SETTINGS, 0, 0, "")
+                        + http2Frame(Http2FrameTypes.HEADERS, 4, 1,
+                                block.toString(StandardCharsets.ISO_8859_1)));
     }
 
     private static String http2Frame(int type, int flags, int stream, String payload) {
-        return Unpooled.buffer().writeMedium(payload.length()).writeByte(type).writeByte(flags).writeInt(stream)
+        return Unpooled.buffer().writeMedium(payload.length()).writeByte(type).writeByte(flags)
+                .writeInt(stream)
                 .toString(StandardCharsets.ISO_8859_1) + payload;
     }
 
@@ -347,7 +374,8 @@ class GatewayTest {
     }
 
     private long used(Lane lane) {
-        return scheduler.load().lanes().stream().filter(one -> one.lane() == lane).mapToLong(Load.OfLane::used).sum();
+        return scheduler.load().lanes().stream().filter(one -> one.lane() == lane)
+                .mapToLong(Load.OfLane::used).sum();
     }
 
     private void tick(Duration time) {
@@ -413,7 +441,8 @@ class GatewayTest {
             stream.setOnCancelHandler(() -> isCancelled = true);
             stream.setOnReadyHandler(() -> {
                 for (; stream.isReady() && left > 0; left--) {
-                    stream.onNext(WatchResponse.newBuilder().addEvents(Event.newBuilder().setKv(LIST.getKvs(0))).build());
+                    stream.onNext(WatchResponse.newBuilder()
+                            .addEvents(Event.newBuilder().setKv(LIST.getKvs(0))).build());
                 }
             });
             return new StreamObserver<>() {

@@ -80,7 +80,8 @@ final class HttpConnection implements AutoCloseable {
     }
 
     private boolean maybeSend() {
-        if (!channel.isOpen() || !unsent.isReadable() || !(isReadAsked || channel.config().isAutoRead())) {
+        if (!channel.isOpen() || !unsent.isReadable()
+                || !(isReadAsked || channel.config().isAutoRead())) {
             return false;
         }
         isReadAsked = false;
@@ -104,7 +105,8 @@ final class HttpConnection implements AutoCloseable {
 
         @Override
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-            unread.add(new Write(((ByteBuf) message).toString(StandardCharsets.ISO_8859_1), promise));
+            unread.add(
+                    new Write(((ByteBuf) message).toString(StandardCharsets.ISO_8859_1), promise));
             ReferenceCountUtil.release(message);
         }
     }

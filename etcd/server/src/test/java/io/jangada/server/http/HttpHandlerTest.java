@@ -22,7 +22,8 @@ class HttpHandlerTest {
     private static final String REQUEST = "GET /%d HTTP/1.1\r\nHost: x\r\n\r\n";
 
     private final List<HttpExchange> asked = new ArrayList<>();
-    private final HttpConnection client = new HttpConnection(new HttpPipeline(new HttpAccess(HttpConfig.DEFAULT), asked::add, 1 << 10, STALL));
+    private final HttpConnection client = new HttpConnection(
+            new HttpPipeline(new HttpAccess(HttpConfig.DEFAULT), asked::add, 1 << 10, STALL));
     private final EmbeddedChannel connection = client.channel;
 
     @AfterEach
@@ -95,7 +96,8 @@ class HttpHandlerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Content-Length: 2048\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n800\r\n"})
+    @ValueSource(strings = {"Content-Length: 2048\r\n\r\n",
+        "Transfer-Encoding: chunked\r\n\r\n800\r\n"})
     void clientHasTimeToReadThatItsBodyIsTooLong(String length) {
         client.say("POST /1 HTTP/1.1\r\n" + length + "x".repeat(2048) + REQUEST.formatted(2));
         assertThat(client.heard()).startsWith("HTTP/1.1 413").contains("connection: close");

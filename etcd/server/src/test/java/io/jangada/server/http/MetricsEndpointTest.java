@@ -39,7 +39,8 @@ class MetricsEndpointTest {
     /** The status, if the answer comes at once. */
     private static Optional<HttpResponseStatus> scrape(MetricsEndpoint endpoint) {
         var connection = new EmbeddedChannel(
-                new HttpHandler(new HttpPipeline(new HttpAccess(HttpConfig.DEFAULT), endpoint, 0, Duration.ZERO), new HttpBytes()));
+                new HttpHandler(new HttpPipeline(new HttpAccess(HttpConfig.DEFAULT), endpoint, 0,
+                        Duration.ZERO), new HttpBytes()));
         connection.writeInbound(
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/metrics"));
         return Optional.<HttpResponse>ofNullable(connection.readOutbound())

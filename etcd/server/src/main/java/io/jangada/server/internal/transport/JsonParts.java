@@ -56,7 +56,8 @@ final class JsonParts {
     /** Asks for the next part. For a {@link Whole}, the thread that answers may call it. */
     void pull() {
         answer.next(bytes -> {
-            Part part = new Part(bytes, call.ticket().sending(bytes.size() + 2L * Math.min(bytes.size(), PIECE_BYTES)));
+            Part part = new Part(bytes,
+                    call.ticket().sending(bytes.size() + 2L * Math.min(bytes.size(), PIECE_BYTES)));
             call.later(() -> {
                 if (bytes.isEmpty() || bytes.size() > leftBytes) {
                     call.reset();

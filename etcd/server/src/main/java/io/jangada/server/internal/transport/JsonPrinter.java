@@ -62,7 +62,8 @@ public final class JsonPrinter {
         byte[] encoded = response.toByteArray();
         ByteBuf out = bufferFor(encoded.length);
         ByteBufUtil.writeAscii(out, isWrapped ? "{\"result\":" : "");
-        new JsonPrinter(response.getDescriptorForType(), encoded.length).print(ByteBuffer.wrap(encoded), out);
+        new JsonPrinter(response.getDescriptorForType(), encoded.length)
+                .print(ByteBuffer.wrap(encoded), out);
         return isWrapped ? out.writeByte('}') : out;
     }
 
@@ -99,7 +100,9 @@ public final class JsonPrinter {
 
     /** Returns whether the field is complete. */
     private boolean printBase64(ByteBuffer in, ByteBuf out) {
-        int bytes = base64Bytes <= in.remaining() ? base64Bytes : in.remaining() - in.remaining() % BASE64_GROUP_BYTES;
+        int bytes = base64Bytes <= in.remaining()
+                ? base64Bytes
+                : in.remaining() - in.remaining() % BASE64_GROUP_BYTES;
         out.writeBytes(Base64.getEncoder().encode(take(in, bytes)));
         base64Bytes -= bytes;
         if (base64Bytes == 0) {
@@ -162,7 +165,8 @@ public final class JsonPrinter {
                 printValue(field, bytes == 0 ? "\"\"" : "\"", out);
                 base64Bytes = bytes;
             }
-            case STRING -> printValue(field, STRINGS.toJson(StandardCharsets.UTF_8.decode(take(in, bytes)).toString()), out);
+            case STRING -> printValue(field,
+                    STRINGS.toJson(StandardCharsets.UTF_8.decode(take(in, bytes)).toString()), out);
             default -> {
                 ByteBuffer packed = take(in, bytes);
                 while (packed.hasRemaining()) {
@@ -196,7 +200,8 @@ public final class JsonPrinter {
                 EnumValueDescriptor known = field.getEnumType().findValueByNumber((int) value);
                 yield known == null ? Integer.toString((int) value) : "\"" + known.getName() + "\"";
             }
-            default -> throw new IllegalArgumentException("cannot print " + field.getFullName() + " of type " + field.getType());
+            default -> throw new IllegalArgumentException(
+                    "cannot print " + field.getFullName() + " of type " + field.getType());
         };
     }
 
@@ -207,7 +212,8 @@ public final class JsonPrinter {
             case WireFormat.WIRETYPE_FIXED64 -> in.getLong();
             case WireFormat.WIRETYPE_FIXED32 -> in.getInt();
             case WireFormat.WIRETYPE_LENGTH_DELIMITED -> take(in, (int) varint(in)).remaining();
-            default -> throw new IllegalArgumentException("cannot skip a field of wire type " + wireType);
+            default ->
+                throw new IllegalArgumentException("cannot skip a field of wire type " + wireType);
         };
     }
 

@@ -68,16 +68,22 @@ public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStr
      * @param channel its connection, whose loop owns the call
      * @param timeoutNanos 0 for a call without a deadline
      */
-    public record Origin(Channel channel, Metadata metadata, long timeoutNanos, Ticket ticket, Requests requests, JsonSink sink) {
+    public record Origin(Channel channel, Metadata metadata, long timeoutNanos, Ticket ticket,
+            Requests requests, JsonSink sink) {
         private Context.CancellableContext lifetime(Context root) {
-            return timeoutNanos == 0 ? root.withCancellation() : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS, channel.eventLoop());
+            return timeoutNanos == 0
+                    ? root.withCancellation()
+                    : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS,
+                            channel.eventLoop());
         }
     }
 
     private LocalCall(Services services, ServerMethodDefinition<A, B> method,
             MethodDescriptor<Message, Message> callersMethod, Origin origin) {
         super(method,
-                Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress()).build(),
+                Attributes.newBuilder()
+                        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress())
+                        .build(),
                 origin.channel.eventLoop(), services.tracer(callersMethod, origin.metadata),
                 origin.lifetime(services.root()));
         this.callersMethod = callersMethod;
@@ -87,10 +93,13 @@ public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStr
     }
 
     /** Starts a call. The sink gets nothing before this method has returned. */
-    public static LocalCall<?, ?> start(Services services, MethodDescriptor<Message, Message> method, Origin origin) {
-        LocalCall<?, ?> call = new LocalCall<>(services, services.method(method.getFullMethodName()), method, origin);
+    public static LocalCall<?, ?> start(Services services,
+            MethodDescriptor<Message, Message> method, Origin origin) {
+        LocalCall<?, ?> call = new LocalCall<>(services,
+                services.method(method.getFullMethodName()), method, origin);
         call.start(origin.metadata, origin.ticket,
-                context -> ConsoleCertificate.told(context, origin.metadata).withValue(AnswerStream.TRANSPORT, call));
+                context -> ConsoleCertificate.told(context, origin.metadata)
+                        .withValue(AnswerStream.TRANSPORT, call));
         return call;
     }
 

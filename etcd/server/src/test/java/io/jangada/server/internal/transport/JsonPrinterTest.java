@@ -27,19 +27,28 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the printer with protobuf's own, for random messages of all types that the JSON API has. */
 class JsonPrinterTest {
-    private static final JsonFormat.Printer ORACLE = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-    private static final UnknownFieldSet UNKNOWN = UnknownFieldSet.newBuilder().addField(999, UnknownFieldSet.Field.newBuilder()
-            .addVarint(-1).addFixed32(1).addFixed64(2).addLengthDelimited(ByteString.copyFromUtf8("newer")).build()).build();
+    private static final JsonFormat.Printer ORACLE = JsonFormat.printer()
+            .preservingProtoFieldNames().omittingInsignificantWhitespace();
+    private static final UnknownFieldSet UNKNOWN = UnknownFieldSet.newBuilder()
+            .addField(999, UnknownFieldSet.Field.newBuilder()
+                    .addVarint(-1).addFixed32(1).addFixed64(2)
+                    .addLengthDelimited(ByteString.copyFromUtf8("newer")).build())
+            .build();
 
     private final Random random = new Random(1);
 
     @Test
     void textIsTheSameWhereverTheBytesAreCut() throws InvalidProtocolBufferException {
-        List<Message> types = Stream.of(KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(),
-                ClusterGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
-                LockGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor())
+        List<Message> types = Stream
+                .of(KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(),
+                        LeaseGrpc.getServiceDescriptor(),
+                        ClusterGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(),
+                        AuthGrpc.getServiceDescriptor(),
+                        LockGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
-                .flatMap(method -> Stream.of(empty(method.getRequestMarshaller()), empty(method.getResponseMarshaller()))).toList();
+                .flatMap(method -> Stream.of(empty(method.getRequestMarshaller()),
+                        empty(method.getResponseMarshaller())))
+                .toList();
         for (Message type : types) {
             for (int pieceBytes : new int[]{1, 2, 3, 5, 7, 16, 50, 100, 1_000, 100_000}) {
                 Message message = filled(type.newBuilderForType(), 6);
@@ -88,7 +97,8 @@ class JsonPrinterTest {
             case BOOLEAN -> random.nextBoolean();
             case STRING -> "a\"\\<=&'\n\0\u2028é🛶".repeat(random.nextInt(2));
             case BYTE_STRING -> ByteString.copyFrom(bytes);
-            case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(-1, 4));
+            case ENUM ->
+                field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(-1, 4));
             case MESSAGE -> filled(owner.newBuilderForField(field), depth - 1);
         };
     }
