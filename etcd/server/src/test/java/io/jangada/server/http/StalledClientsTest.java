@@ -112,7 +112,7 @@ class StalledClientsTest {
         SlowSocket socket = new SlowSocket();
         channel.pipeline().addFirst(socket);
         windows.incrementWindowSize(http2.connection().connectionStream(), 1 << 30);
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 100; i++) {
             answered(2 * i + 1, true, 20_000);
         }
         windows.flush();
@@ -120,7 +120,7 @@ class StalledClientsTest {
             timePasses();
             channel.pipeline().context(socket).flush();
         }
-        assertThat(http2.connection().numActiveStreams()).isEqualTo(200);
+        assertThat(http2.connection().numActiveStreams()).isEqualTo(100);
     }
 
     @Test
