@@ -335,7 +335,9 @@ public final class ServerMetrics {
         MetricSnapshots snapshots = registry.scrape();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            PrometheusTextFormatWriter.create().write(out, snapshots);
+            @SuppressWarnings("deprecation") // The client of Spring Boot 3.5.0 has only this constructor.
+            var writer = new PrometheusTextFormatWriter(false);
+            writer.write(out, snapshots);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
