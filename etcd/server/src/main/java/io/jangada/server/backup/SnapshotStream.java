@@ -110,7 +110,7 @@ final class SnapshotStream {
             seen = calls.get();
             try {
                 send();
-            } catch (IOException | RuntimeException failed) { // After any failure, the next backup gets the turn.
+            } catch (IOException | RuntimeException | LinkageError | VirtualMachineError failed) { // After any failure, the next backup gets the turn.
                 failed(failed);
             }
         } while (calls.addAndGet(-seen) != 0);
@@ -186,7 +186,7 @@ final class SnapshotStream {
                 .setVersion(Versions.STORAGE).build();
     }
 
-    private void failed(Exception failure) {
+    private void failed(Throwable failure) {
         if (isUnwanted()) {
             fail(EtcdError.STOPPED.exception());
         } else {

@@ -21,7 +21,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpScheme;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
@@ -29,8 +28,6 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +50,6 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     private static final int OVERHEAD_BYTES = 512 << 10;
     /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). Netty holds several copies while it decodes them. */
     private static final int METADATA_BYTES_MAX = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
-    /** A connection is closed if it is not served after this time (grpc-go: connectionTimeout). */
-    static final long OPENING_SECONDS_MAX = 120;
     /** The default of {@code --grpc-keepalive-min-time}. */
     private static final Duration PING_GAP_DEFAULT = Duration.ofSeconds(5);
 
@@ -208,29 +203,13 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     @Override
     public void close() {}
 
-    private final class Sniffer extends ByteToMessageDecoder {
+    private final class Sniffer extends FirstBytes {
         private final Consumer<ChannelHandlerContext> addHttp2;
-        private @Nullable Future<?> timeout;
         private @Nullable Object negotiation;
         private @Nullable Runnable waiting;
 
         Sniffer(Consumer<ChannelHandlerContext> addHttp2) {
             this.addHttp2 = addHttp2;
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext context) {
-            timeout = context.executor().schedule(() -> close(context), OPENING_SECONDS_MAX,
-                    TimeUnit.SECONDS);
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            ConnectionErrors.close(context, cause);
-        }
-
-        private static void close(ChannelHandlerContext context) {
-            var ignored = context.close();
         }
 
         /* gRPC's server starts its negotiation with an event. The event has to wait for the first bytes. */
@@ -272,9 +251,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
 
         @Override
         protected void handlerRemoved0(ChannelHandlerContext context) {
-            if (timeout != null) {
-                timeout.cancel(false);
-            }
+            super.handlerRemoved0(context);
             if (waiting != null) {
                 services.forget(waiting);
             }

@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
@@ -86,7 +85,7 @@ public final class HttpPipeline {
     }
 
     /** Recognizes HTTP/2 and HTTP/1.1 from the first bytes of a connection. */
-    private final class Version extends ByteToMessageDecoder {
+    private final class Version extends FirstBytes {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (in.readableBytes() < Integer.BYTES) {

@@ -3,7 +3,6 @@ package io.jangada.server.http;
 
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
-import io.jangada.network.internal.ChannelTimers;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
@@ -14,7 +13,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.List;
@@ -76,7 +74,7 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
 
     private SslHandler newTls(TlsContexts.Contexts now, Channel channel) {
         SslHandler tls = contexts.accept(now, channel);
-        tls.setHandshakeTimeout(ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS); // It includes the wait for a thread.
+        tls.setHandshakeTimeout(FirstBytes.OPENING_SECONDS_MAX, TimeUnit.SECONDS); // It includes the wait for a thread.
         ClientChannel.of(channel).ifPresent(client -> client.beginTls(tls));
         return tls;
     }
@@ -118,7 +116,7 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
     }
 
     /** Waits for the first byte, and then gives way to TLS or to the protocol itself. It passes on the bytes that it has read. */
-    private final class FirstByte extends ByteToMessageDecoder {
+    private final class FirstByte extends FirstBytes {
         /** TLS begins with a handshake record (RFC 8446, 5.1). No request of HTTP begins with this control character. */
         private static final byte HANDSHAKE = 22;
 
@@ -128,15 +126,6 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
         FirstByte(ChannelHandlerContext opening, TlsContexts.Contexts now) {
             this.opening = opening;
             this.now = now;
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext context) {
-            ChannelTimers.schedule(context.channel(), () -> {
-                if (!context.isRemoved()) {
-                    var ignored = context.close();
-                }
-            }, ClientPortNegotiator.OPENING_SECONDS_MAX, TimeUnit.SECONDS);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.jangada.server.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.WatchCreateRequest;
@@ -284,7 +285,9 @@ final class WatchStream {
         try {
             out.onNext(response);
         } catch (RuntimeException gone) {
-            LOGGER.debug("watch stream ended", gone);
+            if (Status.fromThrowable(gone).getCode() != Status.Code.CANCELLED) {
+                LOGGER.warn("watch stream failed unexpectedly", gone);
+            }
             close();
         }
     }

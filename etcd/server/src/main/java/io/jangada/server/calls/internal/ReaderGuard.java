@@ -105,7 +105,7 @@ public final class ReaderGuard implements ServerInterceptor {
             events.run(() -> {
                 try {
                     context.run(event);
-                } catch (RuntimeException unexpected) {
+                } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
                     LOGGER.warn("request failed unexpectedly", unexpected);
                     call.close(Status.UNKNOWN.withCause(unexpected), new Metadata());
                 }

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.transport;
 
 import com.google.protobuf.ByteString;
+import io.jangada.network.internal.ChannelTimers;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.netty.buffer.ByteBuf;
@@ -54,7 +55,7 @@ final class AnswerParts {
     /* A timer adds the part, since Netty runs many tasks in a row before it serves its connections again. Any thread. */
     private void addLater(ByteString part) {
         frames.loop().execute(() -> {
-            var ignored = frames.loop().schedule(() -> add(part), 1, TimeUnit.NANOSECONDS);
+            ChannelTimers.schedule(frames.channel(), () -> add(part), 1, TimeUnit.NANOSECONDS);
         });
     }
 
