@@ -92,7 +92,8 @@ class ClientTlsTest {
     @Test
     void clientMayPingAsOftenAsItLikes() throws Exception {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION);
-                RawHttp2 client = new RawHttp2(connect(server.clientAddresses().getFirst(), "h2"), 0)) {
+                RawHttp2 client = new RawHttp2(connect(server.clientAddresses().getFirst(), "h2"),
+                        0)) {
             for (int i = 0; i < 10; i++) {
                 client.send(RawHttp2.PING, 0, 0, new byte[Long.BYTES]);
                 while (client.read().orElseThrow().type() != RawHttp2.PING) {

@@ -151,7 +151,10 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (SocketFailure.isUnexpected(cause)) {
-            LOGGER.log(System.Logger.Level.WARNING, "the connection to a host failed unexpectedly: to=" + context.channel().remoteAddress(), cause);
+            LOGGER.log(System.Logger.Level.WARNING,
+                    "the connection to a host failed unexpectedly: to="
+                            + context.channel().remoteAddress(),
+                    cause);
         }
         fail(cause);
     }

@@ -49,7 +49,8 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     /** The maximum length of a message beyond {@code --max-request-bytes} (etcd: grpcOverheadBytes). */
     private static final int OVERHEAD_BYTES = 512 << 10;
     /** The maximum length of a call's metadata (grpc-go: defaultServerMaxHeaderListSize). Netty holds several copies while it decodes them. */
-    private static final int METADATA_BYTES_MAX = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final int METADATA_BYTES_MAX = (int) Math.min(16 << 20,
+            Runtime.getRuntime().maxMemory() / 16);
     /** The default of {@code --grpc-keepalive-min-time}. */
     private static final Duration PING_GAP_DEFAULT = Duration.ofSeconds(5);
 
@@ -134,16 +135,22 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
         return HttpListener.bind(loops, type, address, limit, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(opening(context -> server(context.channel(), served, config).addTo(context.pipeline())));
+                channel.pipeline()
+                        .addLast(opening(context -> server(context.channel(), served, config)
+                                .addTo(context.pipeline())));
             }
         });
     }
 
     private Http2Server server(Channel channel, Services served, ServerConfig config) {
-        var pings = new Pings.Times(pingGapMin(channel, config.grpcKeepaliveMinTime()), config.grpcKeepaliveInterval(),
+        var pings = new Pings.Times(pingGapMin(channel, config.grpcKeepaliveMinTime()),
+                config.grpcKeepaliveInterval(),
                 config.grpcKeepaliveTimeout());
-        return new Http2Server(streamsMax, METADATA_BYTES_MAX, config.limits().streamResetsMax(), stallTimeout,
-                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, headers, pings), http);
+        return new Http2Server(streamsMax, METADATA_BYTES_MAX, config.limits().streamResetsMax(),
+                stallTimeout,
+                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, headers,
+                        pings),
+                http);
     }
 
     /* If a TLS port also serves HTTP, etcd uses Go's HTTP server, which allows any ping (etcd: embed/serve.go). Clients rely on that, so

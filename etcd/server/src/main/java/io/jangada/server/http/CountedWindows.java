@@ -53,7 +53,8 @@ final class CountedWindows extends ForwardingFlow {
         watched.stream().filter(this::hasFlowControlled)
                 .forEach(stream -> waiting.put(stream, windowSize(stream)));
         Http2Stream connection = encoder().connection().connectionStream();
-        boolean hasConnectionMoved = extended.contains(connection) || windowSize(connection) != connectionWindowBytes;
+        boolean hasConnectionMoved = extended.contains(connection)
+                || windowSize(connection) != connectionWindowBytes;
         connectionWindowBytes = windowSize(connection);
         List<Http2Stream> stalled = waiting.entrySet().stream()
                 .filter(now -> now.getValue().equals(waited.get(now.getKey())))

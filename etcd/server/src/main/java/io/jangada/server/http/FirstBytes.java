@@ -20,7 +20,8 @@ abstract class FirstBytes extends ByteToMessageDecoder {
 
     @Override
     public final void handlerAdded(ChannelHandlerContext context) {
-        timeout = context.executor().schedule(() -> close(context), OPENING_SECONDS_MAX, TimeUnit.SECONDS);
+        timeout = context.executor().schedule(() -> close(context), OPENING_SECONDS_MAX,
+                TimeUnit.SECONDS);
     }
 
     static void close(ChannelHandlerContext context) {

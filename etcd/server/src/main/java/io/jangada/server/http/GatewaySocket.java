@@ -52,31 +52,38 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
         this.exchange = exchange;
         this.channel = exchange.context().channel();
         this.route = route;
-        this.text = new RequestText(exchange.ticket(), exchange::later, messageBytesMax, () -> count(0));
+        this.text = new RequestText(exchange.ticket(), exchange::later, messageBytesMax,
+                () -> count(0));
         this.requests = new GatewayRequests(route, exchange.ticket(), this::adjustReading);
     }
 
     /** Turns the connection of {@code exchange} into a web socket. If that is impossible, answers with the reason and returns null. */
-    static @Nullable GatewaySocket open(HttpExchange exchange, GatewayRoute route, int messageBytesMax) {
+    static @Nullable GatewaySocket open(HttpExchange exchange, GatewayRoute route,
+            int messageBytesMax) {
         ChannelHandlerContext http = exchange.context();
         HttpRequest head = exchange.request();
-        WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(head.uri(), "Bearer", false, messageBytesMax).newHandshaker(head);
+        WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(head.uri(),
+                "Bearer", false, messageBytesMax).newHandshaker(head);
         if (handshaker == null || handshaker.version() == WebSocketVersion.V00) { // That draft has frames without a length.
-            exchange.addedHeaders().set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, WebSocketVersion.V13.toHttpHeaderValue());
+            exchange.addedHeaders().set(HttpHeaderNames.SEC_WEBSOCKET_VERSION,
+                    WebSocketVersion.V13.toHttpHeaderValue());
             exchange.send(HttpResponseStatus.UPGRADE_REQUIRED, HttpExchange.TEXT, "");
             return null;
         }
         try {
-            var ignored = handshaker.handshake(http.channel(), new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(),
-                    Unpooled.EMPTY_BUFFER, head.headers(), EmptyHttpHeaders.INSTANCE));
+            var ignored = handshaker.handshake(http.channel(),
+                    new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(),
+                            Unpooled.EMPTY_BUFFER, head.headers(), EmptyHttpHeaders.INSTANCE));
         } catch (WebSocketHandshakeException malformed) {
-            exchange.send(HttpResponseStatus.BAD_REQUEST, HttpExchange.TEXT, malformed.getMessage() + "\n");
+            exchange.send(HttpResponseStatus.BAD_REQUEST, HttpExchange.TEXT,
+                    malformed.getMessage() + "\n");
             return null;
         }
         exchange.letGo();
         GatewaySocket socket = new GatewaySocket(exchange, route, messageBytesMax);
         // HttpHandler stays last, and handles the errors and the end of the connection.
-        http.pipeline().addBefore(http.name(), null, socket).get(HttpBytes.class).onRead(socket::count);
+        http.pipeline().addBefore(http.name(), null, socket).get(HttpBytes.class)
+                .onRead(socket::count);
         return socket;
     }
 
@@ -98,10 +105,11 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
         }
         if (frame instanceof PingWebSocketFrame) {
             waitingPongs++;
-            channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain())).addListener(done -> {
-                waitingPongs--;
-                adjustReading();
-            });
+            channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()))
+                    .addListener(done -> {
+                        waitingPongs--;
+                        adjustReading();
+                    });
         } else if (frame instanceof CloseWebSocketFrame) {
             open.cancel();
             close(WebSocketCloseStatus.NORMAL_CLOSURE);
@@ -166,14 +174,16 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
     @Override
     public void end() {
         if (isInMessage) {
-            channel.write(new ContinuationWebSocketFrame(true, 0, "")).addListener(this::checkWrite);
+            channel.write(new ContinuationWebSocketFrame(true, 0, ""))
+                    .addListener(this::checkWrite);
         }
         close(WebSocketCloseStatus.NORMAL_CLOSURE);
     }
 
     private void close(WebSocketCloseStatus why) {
         isClosing = true;
-        channel.writeAndFlush(new CloseWebSocketFrame(why)).addListener(ChannelFutureListener.CLOSE);
+        channel.writeAndFlush(new CloseWebSocketFrame(why))
+                .addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override

@@ -37,22 +37,27 @@ final class HeaderRules extends Http2FrameListenerDecorator {
             throws Http2Exception {
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             AsciiString value = AsciiString.of(header.getValue());
-            if (!isAllowed(AsciiString.of(header.getKey()), headers) || hasControlCharacter(value)) {
-                throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR, "malformed header");
+            if (!isAllowed(AsciiString.of(header.getKey()), headers)
+                    || hasControlCharacter(value)) {
+                throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR,
+                        "malformed header");
             }
             if (!value.isEmpty() && value.charAt(0) <= ' ') {
                 header.setValue(value.toString().stripLeading()); // Netty would refuse it in a response that repeats it.
             }
         }
-        super.onHeadersRead(context, stream, headers, dependency, weight, isExclusive, padding, isLast);
+        super.onHeadersRead(context, stream, headers, dependency, weight, isExclusive, padding,
+                isLast);
     }
 
     private static boolean isAllowed(AsciiString name, Http2Headers all) {
         if (Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(name)) {
             var values = all.valueIterator(name);
-            return Http2Headers.PseudoHeaderName.isPseudoHeader(name) && !values.next().isEmpty() && !values.hasNext();
+            return Http2Headers.PseudoHeaderName.isPseudoHeader(name) && !values.next().isEmpty()
+                    && !values.hasNext();
         }
-        return !name.isEmpty() && HttpHeaderValidationUtil.validateToken(name) < 0 && name.equals(name.toLowerCase())
+        return !name.isEmpty() && HttpHeaderValidationUtil.validateToken(name) < 0
+                && name.equals(name.toLowerCase())
                 && !name.equals(HttpHeaderNames.CONNECTION);
     }
 

@@ -21,8 +21,10 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 
 /** Netty's HTTP/2 codec with the member's limits. It logs the errors that Netty only sends to the client. Belongs to the connection's loop. */
 final class Http2Codec extends Http2ConnectionHandler {
-    private Http2Codec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-        super(decoder, encoder, settings, /* decoupleCloseAndGoAway= */ false, /* flushPreface= */ false);
+    private Http2Codec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder,
+            Http2Settings settings) {
+        super(decoder, encoder, settings, /* decoupleCloseAndGoAway= */ false,
+                /* flushPreface= */ false);
     }
 
     /** A codec that announces {@code settings}. For {@code resetsMax}, see {@link Http2Server}. */
@@ -32,7 +34,8 @@ final class Http2Codec extends Http2ConnectionHandler {
 
     @Override
     public void onError(ChannelHandlerContext context, boolean isOutbound, Throwable cause) {
-        boolean isClientsFault = cause instanceof Http2Exception known && known.error() != Http2Error.INTERNAL_ERROR
+        boolean isClientsFault = cause instanceof Http2Exception known
+                && known.error() != Http2Error.INTERNAL_ERROR
                 && !(cause.getCause() instanceof Error);
         if (!isClientsFault) {
             ConnectionErrors.log(context.channel(), cause);
@@ -49,7 +52,9 @@ final class Http2Codec extends Http2ConnectionHandler {
         }
     }
 
-    private static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<Http2Codec, Builder> {
+    private static final class Builder
+            extends
+                AbstractHttp2ConnectionHandlerBuilder<Http2Codec, Builder> {
         Http2Codec codec(Http2Settings settings, int resetsMax) {
             connection(newConnection());
             frameListener(new Http2FrameAdapter());
@@ -63,12 +68,12 @@ final class Http2Codec extends Http2ConnectionHandler {
 
         private static Http2Connection newConnection() {
             Http2Connection connection = new DefaultHttp2Connection(true);
-        var inTurn = new UniformStreamByteDistributor(connection);
-        inTurn.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
-        connection.remote()
-                .flowController(new DefaultHttp2RemoteFlowController(connection, inTurn));
-        connection.local().flowController(new DefaultHttp2LocalFlowController(connection,
-                DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+            var inTurn = new UniformStreamByteDistributor(connection);
+            inTurn.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+            connection.remote()
+                    .flowController(new DefaultHttp2RemoteFlowController(connection, inTurn));
+            connection.local().flowController(new DefaultHttp2LocalFlowController(connection,
+                    DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
             return connection;
         }
 
@@ -81,7 +86,8 @@ final class Http2Codec extends Http2ConnectionHandler {
         }
 
         @Override
-        protected Http2Codec build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
+        protected Http2Codec build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder,
+                Http2Settings settings) {
             return new Http2Codec(decoder, encoder, settings);
         }
     }

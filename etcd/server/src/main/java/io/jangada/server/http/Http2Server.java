@@ -33,14 +33,17 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
 
     /** Adds the handlers at the end of {@code pipeline}, before the connection's first bytes have reached it. */
     void addTo(ChannelPipeline pipeline) {
-        Http2ConnectionHandler codec = Http2Codec.of(new Http2Settings().maxConcurrentStreams(streamsMax)
-.maxHeaderListSize(headerBytesMax).initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES), resetsMax);
+        Http2ConnectionHandler codec = Http2Codec
+                .of(new Http2Settings().maxConcurrentStreams(streamsMax)
+                        .maxHeaderListSize(headerBytesMax)
+                        .initialWindowSize(Http2Calls.STREAM_WINDOW_BYTES), resetsMax);
         CountedWindows windows = CountedWindows.of(codec.encoder());
         JoinedWrites writes = new JoinedWrites();
         pipeline.addLast(new StalledClients(windows, stallTimeout), writes, codec);
         ChannelHandlerContext context = pipeline.context(codec);
         pipeline.addBefore(context.name(), null,
- new LongHeaders(codec.connection(), grpc == null ? new HeaderMemory() : grpc.headers));
+                new LongHeaders(codec.connection(),
+                        grpc == null ? new HeaderMemory() : grpc.headers));
         if (grpc != null) {
             Http2Calls.addTo(context, grpc.services, grpc.messageBytesMax, windows::watch);
             Pings.addBefore(pipeline.context(writes), codec, grpc.pings);

@@ -61,7 +61,8 @@ public final class HttpPipeline {
         var decoder = new HttpRequestDecoder(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX));
         HttpBytes bytes = new HttpBytes();
-        context.pipeline().addLast(bytes, decoder, new HttpResponseEncoder(), new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
+        context.pipeline().addLast(bytes, decoder, new HttpResponseEncoder(),
+                new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
     }
 
     /** Sets up connections on a port for HTTP only, with TLS. */

@@ -117,7 +117,8 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
         bytesToSkip = lengthAndType >>> Byte.SIZE;
         boolean isWhole = (head.get(FLAGS_AT) & Http2Flags.END_HEADERS) != 0;
         byte type = (byte) lengthAndType;
-        boolean hasHeaders = type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION;
+        boolean hasHeaders = type == Http2FrameTypes.HEADERS
+                || type == Http2FrameTypes.CONTINUATION;
         // Netty refuses a longer frame from its head.
         int frameBytes = Math.min(bytesToSkip, Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
         blockBytes = hasHeaders ? (isBlockContinued ? blockBytes : 0) + frameBytes : 0;

@@ -47,7 +47,8 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
 
     private void later(ChannelHandlerContext context, Runnable action) {
         if (timeout.isPositive()) {
-            ChannelTimers.schedule(context.channel(), action, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            ChannelTimers.schedule(context.channel(), action, timeout.toNanos(),
+                    TimeUnit.NANOSECONDS);
         }
     }
 

@@ -309,7 +309,8 @@ final class WatchStream {
         Watcher(long id, WatchCreateRequest request, Caller caller, long startRevision) {
             this.id = id;
             // Filters and unknown fields could take far more heap than their encoding.
-            this.request = request.toBuilder().clearFilters().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
+            this.request = request.toBuilder().clearFilters()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
             this.caller = caller;
             this.nextRevision = startRevision;
         }
@@ -342,7 +343,10 @@ final class WatchStream {
                 return events.size();
             }
             return turns.send(Objects.requireNonNull(watch), events, count -> offer(
-                    count == events.size() ? batch : new WatchBatch(events.subList(0, count), events.get(count - 1).revision())));
+                    count == events.size()
+                            ? batch
+                            : new WatchBatch(events.subList(0, count),
+                                    events.get(count - 1).revision())));
         }
 
         /** Sends a batch that has a turn. */
@@ -350,7 +354,10 @@ final class WatchStream {
         public boolean offer(WatchBatch batch) {
             sentEvents = true;
             nextRevision = batch.revision() + 1;
-            send(response(id, batch.revision()).addAllEvents(messages.of(batch.events(), Objects.requireNonNull(watch).request())).build());
+            send(response(id, batch.revision())
+                    .addAllEvents(
+                            messages.of(batch.events(), Objects.requireNonNull(watch).request()))
+                    .build());
             return true;
         }
 

@@ -376,7 +376,8 @@ class Http2ServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"connection, close", "Upper, 1", "a b, 1", "a, 'b\nc'", ":other, 1", ":path, /twice", "content-length, many"})
+    @CsvSource({"connection, close", "Upper, 1", "a b, 1", "a, 'b\nc'", ":other, 1",
+        ":path, /twice", "content-length, many"})
     void malformedHeaderEndsOnlyItsCall(String name, String value) {
         sendAtOnce(name, value);
         assertThat(frames).containsExactly("reset 1");
@@ -385,7 +386,8 @@ class Http2ServerTest {
     }
 
     private void sendAtOnce(String name, String value) {
-        var ignored = codec.encoder().writeHeaders(context, 1, new DefaultHttp2Headers(false).add(headers(RANGE)).add(name, value), 0, false,
+        var ignored = codec.encoder().writeHeaders(context, 1,
+                new DefaultHttp2Headers(false).add(headers(RANGE)).add(name, value), 0, false,
                 context.newPromise());
         send(1, message(1), true);
     }
@@ -393,21 +395,25 @@ class Http2ServerTest {
     @Test
     void headersCountForTheirClientInTransitAndWhileTheCallIsOpen() {
         long idleBytes = scheduler.clients().getFirst().heldBytes();
-        var ignored = codec.encoder().writeHeaders(context, 1, headers(WATCH).set("long", "~".repeat(7_000)), 0, false, context.newPromise());
+        var ignored = codec.encoder().writeHeaders(context, 1,
+                headers(WATCH).set("long", "~".repeat(7_000)), 0, false, context.newPromise());
         client.flush();
         server.writeInbound(client.<ByteBuf>readOutbound()); // The head of the frame.
         assertThat(calls).isEmpty();
         assertThat(scheduler.clients().getFirst().heldBytes()).isGreaterThan(idleBytes + 7_000);
         exchange();
-        assertThat(scheduler.clients().getFirst().heldBytes() - idleBytes).isBetween(7_000L, 13_999L);
+        assertThat(scheduler.clients().getFirst().heldBytes() - idleBytes).isBetween(7_000L,
+                13_999L);
         calls.getFirst().call.close(Status.OK, new Metadata());
         exchange();
         assertThat(scheduler.clients().getFirst().heldBytes()).isEqualTo(idleBytes);
     }
 
     @ParameterizedTest
-    @CsvSource({"gzip, 15000, true", "identity, 15000, false", "gzip, 500, false", "gzip, 40000, false"})
-    void responseHasTheCompressionOfItsRequestUnlessItWouldHoldUpALoop(String encoding, int bytes, boolean isCompressed) {
+    @CsvSource({"gzip, 15000, true", "identity, 15000, false", "gzip, 500, false",
+        "gzip, 40000, false"})
+    void responseHasTheCompressionOfItsRequestUnlessItWouldHoldUpALoop(String encoding, int bytes,
+            boolean isCompressed) {
         begin(1, headers(WATCH).set("grpc-encoding", encoding).set("grpc-accept-encoding", "gzip"));
         calls.getFirst().call.sendHeaders(new Metadata());
         calls.getFirst().call.sendMessage(value(bytes));

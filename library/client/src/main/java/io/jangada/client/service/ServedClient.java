@@ -203,7 +203,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (SocketFailure.isUnexpected(cause)) {
-            parts.warnings().warn("the connection of a client failed unexpectedly", "from=" + channel.remoteAddress(), cause);
+            parts.warnings().warn("the connection of a client failed unexpectedly",
+                    "from=" + channel.remoteAddress(), cause);
         }
         if (TlsFailure.isTls(cause)) {
             warn(TlsFailure.reason(cause));

@@ -19,7 +19,8 @@ public final class TcpKeepAlive {
     private static final int INTERVAL_SECONDS = 15;
     private static final int PROBES_MAX = 9;
     /** An application may have built its runtime without this module. NIO then has the system's times. */
-    private static final boolean NIO_HAS_TIMES = ModuleLayer.boot().findModule("jdk.net").isPresent();
+    private static final boolean NIO_HAS_TIMES = ModuleLayer.boot().findModule("jdk.net")
+            .isPresent();
 
     private TcpKeepAlive() {}
 
@@ -36,7 +37,8 @@ public final class TcpKeepAlive {
             socket.setOption(EpollChannelOption.TCP_KEEPCNT, PROBES_MAX);
         } else if (NIO_HAS_TIMES) {
             socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), IDLE_SECONDS);
-            socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), INTERVAL_SECONDS);
+            socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                    INTERVAL_SECONDS);
             socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES_MAX);
         }
     }

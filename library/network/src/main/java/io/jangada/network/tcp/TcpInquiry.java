@@ -89,7 +89,7 @@ public final class TcpInquiry {
         new Encryption(options).dialed(connection, address, () -> connection
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
-        ChannelTimers.schedule(connection.channel(), 
+        ChannelTimers.schedule(connection.channel(),
                 () -> connection.close("no answer within " + millis + " ms"), millis,
                 TimeUnit.MILLISECONDS);
     }

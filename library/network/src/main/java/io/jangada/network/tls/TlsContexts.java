@@ -104,7 +104,8 @@ public final class TlsContexts {
         this.tls = tls;
         this.blocking = blocking;
         this.named = new AtMost(NAMED_HANDSHAKES_MAX, blocking);
-        this.computing = new AtMost(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2), blocking);
+        this.computing = new AtMost(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
+                blocking);
         this.clock = clock;
         this.files = files(tls);
         this.lookedMillis = new AtomicLong(clock.millis());
@@ -175,9 +176,10 @@ public final class TlsContexts {
         if (isNamed && channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress() != null) {
             return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc(),
- from.getAddress().getHostAddress(), from.getPort()), channel, named);
+                    from.getAddress().getHostAddress(), from.getPort()), channel, named);
         }
-        return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc()), channel, computing);
+        return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc()), channel,
+                computing);
     }
 
     private boolean isTimeToLook() {

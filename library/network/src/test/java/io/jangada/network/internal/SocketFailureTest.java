@@ -40,9 +40,13 @@ class SocketFailureTest {
 
     @Test
     void onlyFaultsOfTheNetworkAndTheOtherEndAreExpected() {
-        assertThat(List.of(new IOException("reset"), new DecoderException("too long"), WriteTimeoutException.INSTANCE,
-                new DecoderException(new SSLException(new IllegalArgumentException())))).noneMatch(SocketFailure::isUnexpected);
-        assertThat(List.of(new NoSuchMethodError(), new DecoderException(new IllegalStateException()),
-                new SSLException(new OutOfMemoryError()))).allMatch(SocketFailure::isUnexpected);
+        assertThat(List.of(new IOException("reset"), new DecoderException("too long"),
+                WriteTimeoutException.INSTANCE,
+                new DecoderException(new SSLException(new IllegalArgumentException()))))
+                .noneMatch(SocketFailure::isUnexpected);
+        assertThat(
+                List.of(new NoSuchMethodError(), new DecoderException(new IllegalStateException()),
+                        new SSLException(new OutOfMemoryError())))
+                .allMatch(SocketFailure::isUnexpected);
     }
 }

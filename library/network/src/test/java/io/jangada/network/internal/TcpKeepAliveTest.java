@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 class TcpKeepAliveTest {
     @Test
     void socketsOfEachTransportHaveTheTimesOfEtcd() {
-        assertTimes(new NioSocketChannel(), List.of(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
-                NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT)));
+        assertTimes(new NioSocketChannel(),
+                List.of(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
+                        NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                        NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT)));
         if (NettyLoops.usesEpoll()) {
             assertTimes(new EpollSocketChannel(),
-                    List.of(EpollChannelOption.TCP_KEEPIDLE, EpollChannelOption.TCP_KEEPINTVL, EpollChannelOption.TCP_KEEPCNT));
+                    List.of(EpollChannelOption.TCP_KEEPIDLE, EpollChannelOption.TCP_KEEPINTVL,
+                            EpollChannelOption.TCP_KEEPCNT));
         }
     }
 

@@ -53,7 +53,8 @@ class TlsContextsTest {
                 reads.incrementAndGet();
             }
         }, accepted);
-        EmbeddedChannel client = new EmbeddedChannel(contexts.latest().dialer().newHandler(server.alloc(), "127.0.0.1", 1));
+        EmbeddedChannel client = new EmbeddedChannel(
+                contexts.latest().dialer().newHandler(server.alloc(), "127.0.0.1", 1));
         server.writeInbound(client.<ByteBuf>readOutbound());
         assertThat(server.outboundMessages()).allMatch(bytes -> !((ByteBuf) bytes).isReadable());
         assertThat(reads).hasValue(0);

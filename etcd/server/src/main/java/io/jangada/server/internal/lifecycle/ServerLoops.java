@@ -22,7 +22,8 @@ final class ServerLoops implements EventLoops, AutoCloseable {
     @Override
     public EventLoop loop(String name, Consumer<Throwable> failed) {
         EventLoop loop = threads.loop(name, failed);
-        running.put(loop, CompletableFuture.supplyAsync(Thread::currentThread, loop::execute).join());
+        running.put(loop,
+                CompletableFuture.supplyAsync(Thread::currentThread, loop::execute).join());
         byName.put(name, loop);
         return loop;
     }

@@ -109,7 +109,8 @@ final class ServerThreads implements AutoCloseable {
         loops.stop(deadlineNanos);
         for (ThreadPoolExecutor pool : List.of(readers, shortReaders)) {
             pool.shutdown();
-            boolean ignored = pool.awaitTermination(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+            boolean ignored = pool.awaitTermination(deadlineNanos - clock().nanos(),
+                    TimeUnit.NANOSECONDS);
         }
         drainClientLoops(deadlineNanos);
     }
@@ -117,7 +118,8 @@ final class ServerThreads implements AutoCloseable {
     private void drainClientLoops(long deadlineNanos) throws InterruptedException {
         for (EventExecutor loop : clientLoops) {
             if (!loop.inEventLoop()) {
-                boolean ignored = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(), TimeUnit.NANOSECONDS);
+                boolean ignored = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(),
+                        TimeUnit.NANOSECONDS);
             }
         }
     }

@@ -22,9 +22,11 @@ public final class ConnectionErrors {
     /** Logs {@code cause} with its stack trace. */
     public static void log(Channel channel, Throwable cause) {
         if (SocketFailure.isUnexpected(cause)) {
-            LOGGER.log(Level.WARNING, () -> "connection failed unexpectedly from=" + channel.remoteAddress(), cause);
+            LOGGER.log(Level.WARNING,
+                    () -> "connection failed unexpectedly from=" + channel.remoteAddress(), cause);
         } else {
-            LOGGER.log(Level.DEBUG, () -> "connection failed from=" + channel.remoteAddress(), cause);
+            LOGGER.log(Level.DEBUG, () -> "connection failed from=" + channel.remoteAddress(),
+                    cause);
         }
     }
 }

@@ -19,7 +19,8 @@ class TeardownTest {
     /** A slow request arrives just as the ports close. */
     @ParameterizedTest
     @ValueSource(strings = {"clients", "server", "watch", "readers"})
-    void dataClosesAfterThePortsAndTheLastTasks(String thread, @TempDir Path folder) throws Exception {
+    void dataClosesAfterThePortsAndTheLastTasks(String thread, @TempDir Path folder)
+            throws Exception {
         ServerThreads threads = new ServerThreads(OneMember.config(folder).build(), failure -> {});
         Executor user = switch (thread) {
             case "clients" -> threads.clientLoops();
@@ -31,7 +32,9 @@ class TeardownTest {
         List<String> events = new CopyOnWriteArrayList<>();
         CompletableFuture<Boolean> storeClosed = new CompletableFuture<>();
         AutoCloseable unusedPorts = teardown.own(() -> user.execute(() -> events.add(
-                storeClosed.completeOnTimeout(false, 400, TimeUnit.MILLISECONDS).join() ? "too late" : "read")));
+                storeClosed.completeOnTimeout(false, 400, TimeUnit.MILLISECONDS).join()
+                        ? "too late"
+                        : "read")));
         AutoCloseable unusedStore = teardown.ownData(() -> {
             events.add("close");
             storeClosed.complete(true);

@@ -70,7 +70,8 @@ class ClientChannelTest {
         EmbeddedChannel heavy = connect();
         EmbeddedChannel next = connect();
         Ticket call = ClientChannel.openCall(next, new Metadata(), () -> {});
-        ClientChannel.of(heavy).orElseThrow().holdHeaders((int) call.capacity(Lane.OPEN_CALLS) - 40_000);
+        ClientChannel.of(heavy).orElseThrow()
+                .holdHeaders((int) call.capacity(Lane.OPEN_CALLS) - 40_000);
         ClientChannel.of(next).orElseThrow().holdHeaders(50_000);
         List.of(heavy, next).forEach(EmbeddedChannel::runPendingTasks);
         assertThat(heavy.isOpen()).isFalse();
