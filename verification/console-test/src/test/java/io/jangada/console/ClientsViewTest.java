@@ -29,7 +29,7 @@ class ClientsViewTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = EtcdCluster.builder().members(1).start();
-        URI member = cluster.leader().endpoint();
+        URI member = cluster.endpoints().getFirst();
         for (String user : List.of("root", SCRIPT)) {
             post(member, "auth/user/add", "{'name': '" + user + "', 'password': 'right'}");
         }
@@ -62,7 +62,7 @@ class ClientsViewTest {
     }
 
     private Page openAs(String user) {
-        Page page = pages.open(cluster.leader().endpoint(), "clients", 1280, ColorScheme.LIGHT);
+        Page page = pages.open(cluster.endpoints().getFirst(), "clients", 1280, ColorScheme.LIGHT);
         page.locator(".login input").first().fill(user);
         page.locator(".login input[type=password]").fill("right");
         page.keyboard().press("Enter");
