@@ -45,7 +45,7 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
         Finding waited = Finding.warning(Check.LOAD,
                 name + " made requests wait " + Spans.text(Duration.ofNanos(slow.longestWaitNanos()))
                         + " for " + LoadNames.resource(slow.lane()) + " in the last minute"
-                        + (slow.used() < slow.capacity() ? "; only clients that had used up their own share waited" : ""),
+                        + (slow.used() < slow.capacity() ? "; a client had used up its own share" : ""),
                 "Find the client with jangada top. " + remedy(slow.lane()));
         return slow.heaviest().map(client -> waited.withClient("the largest share went to", client)).orElse(waited);
     }

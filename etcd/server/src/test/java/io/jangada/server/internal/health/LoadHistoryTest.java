@@ -94,7 +94,7 @@ class LoadHistoryTest {
         askForAll("ann", Lane.LARGE_RESPONSES);
         after(1_000);
 
-        assertThat(texts(after(1_000))).singleElement().asString().contains("used up their own share");
+        assertThat(texts(after(1_000))).singleElement().asString().contains("used up its own share");
     }
 
     /* After the refusal, the modest client is the one that holds most. */
