@@ -59,7 +59,8 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     private static final List<Class<?>> OF_ETCDUTL = List.of(SnapshotCommand.class,
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
-    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class, TopCommand.class,
+    private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
+            TopCommand.class,
             BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);

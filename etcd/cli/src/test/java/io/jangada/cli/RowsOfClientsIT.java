@@ -69,15 +69,20 @@ class RowsOfClientsIT {
 
     @Row("made requests wait")
     void clientDoesNotReadItsResponses(Scene scene) throws Exception {
-        Host host = scene.host("m1", "--max-pending-response-bytes=8000000", "--client-stall-timeout=1h").serve();
+        Host host = scene
+                .host("m1", "--max-pending-response-bytes=8000000", "--client-stall-timeout=1h")
+                .serve();
         host.put("key", "x".repeat(500_000));
-        ManagedChannel frozen = NettyChannelBuilder.forTarget(URI.create(host.endpoint()).getAuthority())
+        ManagedChannel frozen = NettyChannelBuilder
+                .forTarget(URI.create(host.endpoint()).getAuthority())
                 .usePlaintext().flowControlWindow(65_535).build();
         scene.own(frozen::shutdownNow);
         for (int i = 0; i < 20; i++) {
-            ClientCall<RangeRequest, RangeResponse> call = frozen.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+            ClientCall<RangeRequest, RangeResponse> call = frozen.newCall(KVGrpc.getRangeMethod(),
+                    CallOptions.DEFAULT);
             call.start(new ClientCall.Listener<>() {}, new Metadata());
-            call.sendMessage(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+            call.sendMessage(
+                    RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
             call.halfClose();
         }
 

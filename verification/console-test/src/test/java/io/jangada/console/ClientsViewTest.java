@@ -48,7 +48,8 @@ class ClientsViewTest {
         Page other = openAs(SCRIPT);
         assertThat(other.getByText("Only users with the role root see the clients.")).isVisible();
         assertThat(other.locator("tbody tr")).hasCount(0);
-        other.evaluate("import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
+        other.evaluate(
+                "import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
 
         Page page = openAs("root");
         page.waitForResponse("**/console/api/clients/memory", Pages.button(page, "Memory")::click);
@@ -56,7 +57,8 @@ class ClientsViewTest {
         assertThat(page.locator("tbody")).containsText("user " + SCRIPT);
         assertThat(page.locator("main script")).hasCount(0);
         Pages.hasNoWordsOfJavaScript(page);
-        page.screenshot(new Page.ScreenshotOptions().setPath(Pages.PICTURES.resolve("console-clients.png")));
+        page.screenshot(new Page.ScreenshotOptions()
+                .setPath(Pages.PICTURES.resolve("console-clients.png")));
         page.setViewportSize(390, 900);
         Pages.fits(page);
     }

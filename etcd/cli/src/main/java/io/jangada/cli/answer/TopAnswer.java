@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /** The heaviest clients of several members. People get rates; JSON has the sums and the time that they cover. */
 public record TopAnswer(List<Of> members) implements Answer {
-    private static final List<String> HEADINGS = List.of("CONNS", "REQUESTS/S", "IN/S", "OUT/S", "MEMORY", "WAITING", "WAITED", "REFUSED", "CLIENT");
+    private static final List<String> HEADINGS = List.of("CONNS", "REQUESTS/S", "IN/S", "OUT/S",
+            "MEMORY", "WAITING", "WAITED", "REFUSED", "CLIENT");
     /** The name comes last, so that it cannot shift a figure. */
     private static final String ROW = "%5s  %10s  %7s  %7s  %7s  %7s  %9s  %7s  %s";
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -37,7 +38,8 @@ public record TopAnswer(List<Of> members) implements Answer {
                 lines.line("");
             }
             lines.line(member.endpoint() + ": " + top.clients().size() + " of " + top.clientCount()
-                    + " clients in the last " + Math.round(top.windowMillis() / MILLIS_PER_SECOND) + " s");
+                    + " clients in the last " + Math.round(top.windowMillis() / MILLIS_PER_SECOND)
+                    + " s");
             lines.line(ROW.formatted(HEADINGS.toArray()));
             rows(top).forEach(cells -> lines.line(ROW.formatted(cells.toArray())));
         }
@@ -46,7 +48,9 @@ public record TopAnswer(List<Of> members) implements Answer {
     @Override
     public Table table() {
         return new Table(prefixed("ENDPOINT", HEADINGS), members.stream()
-                .flatMap(member -> rows(member.top()).map(cells -> prefixed(member.endpoint(), cells))).toList());
+                .flatMap(member -> rows(member.top())
+                        .map(cells -> prefixed(member.endpoint(), cells)))
+                .toList());
     }
 
     private static List<String> prefixed(String first, List<String> cells) {
@@ -74,7 +78,8 @@ public record TopAnswer(List<Of> members) implements Answer {
     }
 
     private static Map<Object, Object> fieldsOf(Of member) {
-        Map<?, ?> top = new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create()
+        Map<?, ?> top = new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE)
+                .create()
                 .fromJson(member.top().json(), Map.class);
         Map<Object, Object> fields = new LinkedHashMap<>();
         fields.put("endpoint", member.endpoint());

@@ -163,7 +163,8 @@ public final class EtcdClient implements AutoCloseable {
         return ask(channel(endpoint), ReportService.CLIENTS, order);
     }
 
-    private String ask(Channel channel, MethodDescriptor<StringValue, StringValue> method, String request) {
+    private String ask(Channel channel, MethodDescriptor<StringValue, StringValue> method,
+            String request) {
         return ClientCalls.blockingUnaryCall(channel, method,
                 CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(
                         connecting.requestTimeoutMillis(), TimeUnit.MILLISECONDS),

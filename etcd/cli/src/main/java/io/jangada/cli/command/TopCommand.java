@@ -41,8 +41,9 @@ public final class TopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (ClientOrder.labelled(order).isEmpty()) {
-            throw CommandFailure.error("--sort is " + GoText.quoted(order) + ", but must be one of: "
-                    + String.join(", ", ClientOrder.labels()));
+            throw CommandFailure
+                    .error("--sort is " + GoText.quoted(order) + ", but must be one of: "
+                            + String.join(", ", ClientOrder.labels()));
         }
         return client.run((etcd, printer) -> {
             try (EtcdClient chosen = choice.chosen(etcd)) {
@@ -55,9 +56,11 @@ public final class TopCommand implements Callable<Integer> {
         List<TopAnswer.Of> answers = new ArrayList<>();
         for (String endpoint : etcd.endpoints()) {
             try {
-                answers.add(new TopAnswer.Of(endpoint, TopClients.parse(etcd.topClients(endpoint, order))));
+                answers.add(new TopAnswer.Of(endpoint,
+                        TopClients.parse(etcd.topClients(endpoint, order))));
             } catch (StatusRuntimeException refused) {
-                StandardError.say("Failed to list the clients of endpoint " + endpoint + " (" + reason(refused.getStatus()) + ")");
+                StandardError.say("Failed to list the clients of endpoint " + endpoint + " ("
+                        + reason(refused.getStatus()) + ")");
             }
         }
         printer.print(new TopAnswer(answers));

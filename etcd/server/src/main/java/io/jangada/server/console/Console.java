@@ -144,7 +144,8 @@ public final class Console {
                 case "election" -> send(open.election.get(), answer);
                 case String path when path.startsWith(CLIENTS) -> {
                     if (open.access.isRoot(caller)) {
-                        clients.apply(path.substring(CLIENTS.length())).ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
+                        clients.apply(path.substring(CLIENTS.length()))
+                                .ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
                     } else {
                         answer.failed(EtcdError.PERMISSION_DENIED.status());
                     }

@@ -23,28 +23,43 @@ record LaneMetrics(Supplier<Load> source) implements MultiCollector {
     public MetricSnapshots collect() {
         Load load = source.get();
         return MetricSnapshots.of(
-                gauge(load, "used", "The amount in use: threads in the lanes for reads, otherwise bytes.", lane -> (double) lane.used()),
-                gauge(load, "capacity", "The amount at which the lane is full.", lane -> (double) lane.capacity()),
-                gauge(load, "waiting_calls", "Calls that wait for their turn.", Load.OfLane::waiting),
-                gauge(load, "longest_wait_seconds", "The longest wait among the calls that wait now.",
+                gauge(load, "used",
+                        "The amount in use: threads in the lanes for reads, otherwise bytes.",
+                        lane -> (double) lane.used()),
+                gauge(load, "capacity", "The amount at which the lane is full.",
+                        lane -> (double) lane.capacity()),
+                gauge(load, "waiting_calls", "Calls that wait for their turn.",
+                        Load.OfLane::waiting),
+                gauge(load, "longest_wait_seconds",
+                        "The longest wait among the calls that wait now.",
                         lane -> lane.longestWaitNanos() / NANOS_PER_SECOND),
-                total(load, "wait_seconds", "The sum of the waits that have ended.", lane -> lane.waitedNanos() / NANOS_PER_SECOND),
-                total(load, "refusals", "Calls and connections that the member refused because of load.", lane -> (double) lane.refusals()),
-                CounterSnapshot.builder().name(PREFIX + "rate_limit_refusals").help("Requests that a rate limit refused.")
-                        .dataPoint(CounterDataPointSnapshot.builder().value((double) load.rateRefusals()).build()).build());
+                total(load, "wait_seconds", "The sum of the waits that have ended.",
+                        lane -> lane.waitedNanos() / NANOS_PER_SECOND),
+                total(load, "refusals",
+                        "Calls and connections that the member refused because of load.",
+                        lane -> (double) lane.refusals()),
+                CounterSnapshot.builder().name(PREFIX + "rate_limit_refusals")
+                        .help("Requests that a rate limit refused.")
+                        .dataPoint(CounterDataPointSnapshot.builder()
+                                .value((double) load.rateRefusals()).build())
+                        .build());
     }
 
-    private static MetricSnapshot gauge(Load load, String name, String help, ToDoubleFunction<Load.OfLane> figure) {
+    private static MetricSnapshot gauge(Load load, String name, String help,
+            ToDoubleFunction<Load.OfLane> figure) {
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(PREFIX + name).help(help);
         load.lanes().forEach(lane -> gauge.dataPoint(
-                GaugeDataPointSnapshot.builder().labels(labels(lane)).value(figure.applyAsDouble(lane)).build()));
+                GaugeDataPointSnapshot.builder().labels(labels(lane))
+                        .value(figure.applyAsDouble(lane)).build()));
         return gauge.build();
     }
 
-    private static MetricSnapshot total(Load load, String name, String help, ToDoubleFunction<Load.OfLane> figure) {
+    private static MetricSnapshot total(Load load, String name, String help,
+            ToDoubleFunction<Load.OfLane> figure) {
         CounterSnapshot.Builder total = CounterSnapshot.builder().name(PREFIX + name).help(help);
         load.lanes().forEach(lane -> total.dataPoint(
-                CounterDataPointSnapshot.builder().labels(labels(lane)).value(figure.applyAsDouble(lane)).build()));
+                CounterDataPointSnapshot.builder().labels(labels(lane))
+                        .value(figure.applyAsDouble(lane)).build()));
         return total.build();
     }
 

@@ -32,7 +32,8 @@ public record Finding(String check, Level level, String text, String advice, Str
     }
 
     Finding withClient(String role, ClientName client) {
-        return new Finding(check, level, text, advice, "; " + role + " " + LoadNames.quoted(client));
+        return new Finding(check, level, text, advice,
+                "; " + role + " " + LoadNames.quoted(client));
     }
 
     Finding forAdministrator() {

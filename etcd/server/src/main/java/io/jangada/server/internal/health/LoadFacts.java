@@ -35,7 +35,8 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
                     "Find the client with jangada top --sort=refused. " + (refusingLanes.isEmpty()
                             ? "Slow it down, or raise the limit."
                             : remedy(refusingLanes.getFirst())));
-            found.add(mostRefused.map(client -> refused.withClient("most refusals went to", client)).orElse(refused));
+            found.add(mostRefused.map(client -> refused.withClient("most refusals went to", client))
+                    .orElse(refused));
         }
         slowLanes.forEach(lane -> found.add(longWait(name, lane)));
         return found;
@@ -43,20 +44,29 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
 
     private static Finding longWait(String name, Load.OfLane slow) {
         Finding waited = Finding.warning(Check.LOAD,
-                name + " made requests wait " + Spans.text(Duration.ofNanos(slow.longestWaitNanos()))
+                name + " made requests wait "
+                        + Spans.text(Duration.ofNanos(slow.longestWaitNanos()))
                         + " for " + LoadNames.resource(slow.lane()) + " in the last minute"
-                        + (slow.used() < slow.capacity() ? "; a client had used up its own share" : ""),
+                        + (slow.used() < slow.capacity()
+                                ? "; a client had used up its own share"
+                                : ""),
                 "Find the client with jangada top. " + remedy(slow.lane()));
-        return slow.heaviest().map(client -> waited.withClient("the largest share went to", client)).orElse(waited);
+        return slow.heaviest().map(client -> waited.withClient("the largest share went to", client))
+                .orElse(waited);
     }
 
     private static String remedy(Lane lane) {
         return switch (lane) {
-            case OPEN_CALLS -> "Let it open fewer connections, calls and watchers, or give the member more memory.";
-            case LARGE_REQUESTS -> "Let it send fewer large requests at a time, or give the member more memory.";
-            case SMALL_RESPONSES, LARGE_RESPONSES -> "Check that it reads its responses, and let it read in pages.";
-            case SHORT_READS, LONG_READS -> "Let it read less, and check the member's CPU and disk.";
-            case SMALL_WRITES, LARGE_WRITES -> "Let it write less, and check the disks of all members.";
+            case OPEN_CALLS ->
+                "Let it open fewer connections, calls and watchers, or give the member more memory.";
+            case LARGE_REQUESTS ->
+                "Let it send fewer large requests at a time, or give the member more memory.";
+            case SMALL_RESPONSES, LARGE_RESPONSES ->
+                "Check that it reads its responses, and let it read in pages.";
+            case SHORT_READS, LONG_READS ->
+                "Let it read less, and check the member's CPU and disk.";
+            case SMALL_WRITES, LARGE_WRITES ->
+                "Let it write less, and check the disks of all members.";
         };
     }
 }

@@ -62,13 +62,15 @@ final class LoadHistory {
     LoadFacts observe(long nowNanos, Load load) {
         for (Load.OfLane counts : load.lanes()) {
             observeWaits(nowNanos, counts);
-            refusals.computeIfAbsent(counts.lane(), lane -> new Refusals(LoadNames.label(lane))).update(nowNanos, counts.refusals());
+            refusals.computeIfAbsent(counts.lane(), lane -> new Refusals(LoadNames.label(lane)))
+                    .update(nowNanos, counts.refusals());
         }
         rateRefusals.update(nowNanos, load.rateRefusals());
         log.maybeWrite(nowNanos, mostRefused.map(LoadNames::quoted).orElse("unknown"));
         clients.tick();
         slow.values().removeIf(lane -> !isRecent(lane.nanos, nowNanos));
-        List<Lane> refusing = refusals.entrySet().stream().filter(lane -> lane.getValue().areRecent(nowNanos))
+        List<Lane> refusing = refusals.entrySet().stream()
+                .filter(lane -> lane.getValue().areRecent(nowNanos))
                 .map(Map.Entry::getKey).toList();
         return new LoadFacts(slow.values().stream().map(Slow::counts).toList(), refusing,
                 rateRefusals.areRecent(nowNanos), mostRefused);

@@ -27,7 +27,8 @@ final class RefusalLog {
 
     void maybeWrite(long nowNanos, String mostRefused) {
         if (count > 0 && nowNanos - nextLineNanos >= 0) {
-            logger.warn("requests refused because of load count={} causes={} most-refused={}", count,
+            logger.warn("requests refused because of load count={} causes={} most-refused={}",
+                    count,
                     String.join(",", causes), mostRefused);
             causes.clear();
             count = 0;

@@ -70,7 +70,8 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
 
     /** The report whose texts also name clients. */
     Report forAdministrator() {
-        return new Report(member, findings.stream().map(Finding::forAdministrator).toList(), certificates);
+        return new Report(member, findings.stream().map(Finding::forAdministrator).toList(),
+                certificates);
     }
 
     /** The report for a caller without a user. It tells no more than the metrics, which need no user either. */

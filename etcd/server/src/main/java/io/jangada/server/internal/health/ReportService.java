@@ -29,18 +29,23 @@ import java.util.function.Predicate;
  * @param hasUsers whether authentication is on
  */
 public record ReportService(Checkup checkup, RecentClients clients, BooleanSupplier hasUsers) {
+
     /** The name of the service. */
     public static final String NAME = "jangada.Health";
     /** The path at which HTTP answers like {@link #LEVELS}, even before the member serves gRPC. */
     public static final String PATH = "/health/findings";
     /** For any user: the whole report. It names clients only to administrators. */
-    public static final MethodDescriptor<Empty, StringValue> FINDINGS = method("Findings", Empty.getDefaultInstance());
+    public static final MethodDescriptor<Empty, StringValue> FINDINGS = method("Findings",
+            Empty.getDefaultInstance());
     /** For anyone: the whole report if there are no users, otherwise {@link Report#levelsOnly}. */
-    public static final MethodDescriptor<Empty, StringValue> LEVELS = method("Levels", Empty.getDefaultInstance());
+    public static final MethodDescriptor<Empty, StringValue> LEVELS = method("Levels",
+            Empty.getDefaultInstance());
     /** For administrators: takes the label of a {@link ClientOrder}, and responds with {@link TopClients}. */
-    public static final MethodDescriptor<StringValue, StringValue> CLIENTS = method("Clients", StringValue.getDefaultInstance());
+    public static final MethodDescriptor<StringValue, StringValue> CLIENTS = method("Clients",
+            StringValue.getDefaultInstance());
 
-    private static <T extends Message> MethodDescriptor<T, StringValue> method(String name, T request) {
+    private static <T extends Message> MethodDescriptor<T, StringValue> method(String name,
+            T request) {
         return MethodDescriptor.<T, StringValue>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, name))
@@ -55,11 +60,13 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
     }
 
     /* The registry serves a method only if the class declares one with its name. */
-    private record Methods(ReportService reports, Predicate<Caller> isAdministrator) implements BindableService {
+    private record Methods(ReportService reports,
+            Predicate<Caller> isAdministrator) implements BindableService {
         @Override
         public ServerServiceDefinition bindService() {
             return ServerServiceDefinition.builder(NAME)
-                    .addMethod(FINDINGS, ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
+                    .addMethod(FINDINGS,
+                            ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
                     .addMethod(LEVELS, ServerCalls.asyncUnaryCall((ignored, out) -> levels(out)))
                     .addMethod(CLIENTS, ServerCalls.asyncUnaryCall(this::clients))
                     .build();
@@ -67,14 +74,18 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
 
         void findings(StreamObserver<StringValue> out) {
             Caller caller = Caller.current();
-            send(reports.checkup.fresh().thenApply(report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
+            send(reports.checkup.fresh().thenApply(
+                    report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
                     .thenApply(report -> report.json().toString()), out);
         }
 
         void clients(StringValue order, StreamObserver<StringValue> out) {
-            reports.topJson(order.getValue()).ifPresentOrElse(json -> send(CompletableFuture.completedFuture(json), out),
-                    () -> out.onError(Status.INVALID_ARGUMENT.withDescription("jangada: cannot sort clients by \""
-                            + Finding.cut(order.getValue()) + "\", only by " + String.join(", ", ClientOrder.labels()))
+            reports.topJson(order.getValue()).ifPresentOrElse(
+                    json -> send(CompletableFuture.completedFuture(json), out),
+                    () -> out.onError(Status.INVALID_ARGUMENT
+                            .withDescription("jangada: cannot sort clients by \""
+                                    + Finding.cut(order.getValue()) + "\", only by "
+                                    + String.join(", ", ClientOrder.labels()))
                             .asRuntimeException()));
         }
 

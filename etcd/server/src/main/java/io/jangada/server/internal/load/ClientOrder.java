@@ -52,7 +52,8 @@ public enum ClientOrder {
     private long weight(Load.OfClient client, Duration window) {
         return switch (this) {
             case LOAD -> client.heldBytes()
-                    + (client.receivedBytes() + client.sentBytes() + client.requests() * REQUEST_BYTES) * 1_000 / window.toMillis();
+                    + (client.receivedBytes() + client.sentBytes()
+                            + client.requests() * REQUEST_BYTES) * 1_000 / window.toMillis();
             case REQUESTS -> client.requests();
             case IN -> client.receivedBytes();
             case OUT -> client.sentBytes();

@@ -59,7 +59,8 @@ public final class LoadNames {
             case Character.CONTROL, Character.FORMAT, Character.SURROGATE, Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR ->
                 character == '\n' ? "\\n" : String.format(Locale.ROOT, "\\u%04x", character);
-            default -> (character == '"' || character == '\\' ? "\\" : "") + Character.toString(character);
+            default ->
+                (character == '"' || character == '\\' ? "\\" : "") + Character.toString(character);
         };
     }
 }

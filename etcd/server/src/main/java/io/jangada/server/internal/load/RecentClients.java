@@ -42,7 +42,8 @@ public final class RecentClients {
         if (nowNanos - newer.nanos >= PERIOD.toNanos()) {
             older = newer;
             newer = new Baseline(nowNanos,
-                    counts.get().stream().collect(Collectors.toUnmodifiableMap(Load.OfClient::name, client -> client)));
+                    counts.get().stream().collect(
+                            Collectors.toUnmodifiableMap(Load.OfClient::name, client -> client)));
         }
     }
 
@@ -50,9 +51,11 @@ public final class RecentClients {
     public TopClients top(ClientOrder order) {
         Baseline start = older;
         List<Load.OfClient> active = activeSince(start);
-        Duration window = Duration.ofNanos(Math.max(nanos.getAsLong() - start.nanos, Duration.ofSeconds(1).toNanos()));
-        return new TopClients(window.toMillis(), active.size(), active.stream().sorted(order.heaviestFirst(window))
-                .limit(TopClients.ROWS_MAX).map(TopClients.Row::of).toList());
+        Duration window = Duration.ofNanos(
+                Math.max(nanos.getAsLong() - start.nanos, Duration.ofSeconds(1).toNanos()));
+        return new TopClients(window.toMillis(), active.size(),
+                active.stream().sorted(order.heaviestFirst(window))
+                        .limit(TopClients.ROWS_MAX).map(TopClients.Row::of).toList());
     }
 
     /** The client with the most refusals; empty if no client has one. */
@@ -63,7 +66,8 @@ public final class RecentClients {
 
     private List<Load.OfClient> activeSince(Baseline start) {
         return counts.get().stream().map(client -> since(start, client))
-                .filter(client -> client.connections() > 0 || sums(client).anyMatch(sum -> sum > 0)).toList();
+                .filter(client -> client.connections() > 0 || sums(client).anyMatch(sum -> sum > 0))
+                .toList();
     }
 
     private static Load.OfClient since(Baseline start, Load.OfClient now) {
@@ -71,14 +75,18 @@ public final class RecentClients {
         if (before == null) {
             return now;
         }
-        Load.OfClient growth = new Load.OfClient(now.name(), now.connections(), now.requests() - before.requests(),
-                now.receivedBytes() - before.receivedBytes(), now.sentBytes() - before.sentBytes(), now.heldBytes(),
-                now.waiting(), now.waitedNanos() - before.waitedNanos(), now.refusals() - before.refusals());
+        Load.OfClient growth = new Load.OfClient(now.name(), now.connections(),
+                now.requests() - before.requests(),
+                now.receivedBytes() - before.receivedBytes(), now.sentBytes() - before.sentBytes(),
+                now.heldBytes(),
+                now.waiting(), now.waitedNanos() - before.waitedNanos(),
+                now.refusals() - before.refusals());
         // A sum shrinks only if the scheduler has dropped the client, and has begun again from zero.
         return sums(growth).anyMatch(sum -> sum < 0) ? now : growth;
     }
 
     private static LongStream sums(Load.OfClient client) {
-        return LongStream.of(client.requests(), client.receivedBytes(), client.sentBytes(), client.waitedNanos(), client.refusals());
+        return LongStream.of(client.requests(), client.receivedBytes(), client.sentBytes(),
+                client.waitedNanos(), client.refusals());
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * @param clients the heaviest first
  */
 public record TopClients(long windowMillis, int clientCount, List<Row> clients) {
+
     /** The response stays small with so many, and therefore never competes with large ones. */
     static final int ROWS_MAX = 20;
 
@@ -27,9 +28,12 @@ public record TopClients(long windowMillis, int clientCount, List<Row> clients) 
             long sentBytes, long heldBytes, int waiting, long waitedMillis, long refusals) {
 
         static Row of(Load.OfClient client) {
-            return new Row(LoadNames.kind(client.name()), LoadNames.text(client.name()), client.connections(),
-                    client.requests(), client.receivedBytes(), client.sentBytes(), client.heldBytes(),
-                    client.waiting(), TimeUnit.NANOSECONDS.toMillis(client.waitedNanos()), client.refusals());
+            return new Row(LoadNames.kind(client.name()), LoadNames.text(client.name()),
+                    client.connections(),
+                    client.requests(), client.receivedBytes(), client.sentBytes(),
+                    client.heldBytes(),
+                    client.waiting(), TimeUnit.NANOSECONDS.toMillis(client.waitedNanos()),
+                    client.refusals());
         }
     }
 

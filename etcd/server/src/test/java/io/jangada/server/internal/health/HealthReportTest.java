@@ -80,7 +80,9 @@ class HealthReportTest {
         certificates.add(Observed.own(name, -1));
         member.tls = List.of(new TlsFacts("peers", certificates, name));
         member.pause = Duration.ofDays(1);
-        member.load = new LoadFacts(Collections.nCopies(8, new Load.OfLane(Lane.OPEN_CALLS, 0, 1, 1, 1, 1, 1, Optional.empty())),
+        member.load = new LoadFacts(
+                Collections.nCopies(8,
+                        new Load.OfLane(Lane.OPEN_CALLS, 0, 1, 1, 1, 1, 1, Optional.empty())),
                 List.of(Lane.values()), true, Optional.empty());
 
         Report report = member.facts().judge();

@@ -26,10 +26,12 @@ import org.slf4j.helpers.SubstituteLogger;
 class LoadHistoryTest {
     private long nanos = -TimeUnit.DAYS.toNanos(1);
     private final Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(),
-            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 1, Map.of())), () -> nanos);
+            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 1, Map.of())),
+            () -> nanos);
     private final RecentClients clients = new RecentClients(scheduler::clients, () -> nanos);
     private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
-    private final LoadHistory history = new LoadHistory(clients, new RefusalLog(new SubstituteLogger("load", logged, false), nanos));
+    private final LoadHistory history = new LoadHistory(clients,
+            new RefusalLog(new SubstituteLogger("load", logged, false), nanos));
 
     private Ticket call(String user) {
         return scheduler.openCall(new ClientName(ClientName.Kind.USER, user), user, () -> {});
@@ -82,19 +84,22 @@ class LoadHistoryTest {
         after(1_000);
         holder.close();
 
-        assertThat(texts(after(59_000))).containsExactly("m1 made requests wait 2 s for memory for large responses in the last minute;"
-                + " the largest share went to user \"ann\"");
+        assertThat(texts(after(59_000))).containsExactly(
+                "m1 made requests wait 2 s for memory for large responses in the last minute;"
+                        + " the largest share went to user \"ann\"");
         assertThat(after(1_000).findings()).isEmpty();
     }
 
     @Test
     void findingSaysIfAClientWaitsOnlyForItself() {
         Ticket first = call("ann");
-        first.ask(Lane.LARGE_RESPONSES, first.capacity(Lane.LARGE_RESPONSES) - 1, Runnable::run, turn -> {});
+        first.ask(Lane.LARGE_RESPONSES, first.capacity(Lane.LARGE_RESPONSES) - 1, Runnable::run,
+                turn -> {});
         askForAll("ann", Lane.LARGE_RESPONSES);
         after(1_000);
 
-        assertThat(texts(after(1_000))).singleElement().asString().contains("used up its own share");
+        assertThat(texts(after(1_000))).singleElement().asString()
+                .contains("used up its own share");
     }
 
     /* After the refusal, the modest client is the one that holds most. */
@@ -105,8 +110,9 @@ class LoadHistoryTest {
         heavy.hold(heavy.capacity(Lane.OPEN_CALLS));
         after(1_000);
 
-        assertThat(texts(after(59_000))).containsExactly("m1 refused requests in the last minute: it lacked memory for connections,"
-                + " calls and watchers; most refusals went to user \"heavy\"");
+        assertThat(texts(after(59_000))).containsExactly(
+                "m1 refused requests in the last minute: it lacked memory for connections,"
+                        + " calls and watchers; most refusals went to user \"heavy\"");
         assertThat(after(1_000).findings()).isEmpty();
     }
 
@@ -119,7 +125,8 @@ class LoadHistoryTest {
         Report report = after(1_000);
 
         assertThat(texts(report)).hasSize(2).allMatch(text -> text.contains("secret"));
-        assertThat(report.json().toString()).contains("threads for long reads").doesNotContain("secret");
+        assertThat(report.json().toString()).contains("threads for long reads")
+                .doesNotContain("secret");
         assertThat(report.gauges()).containsEntry("load", 1);
     }
 
@@ -143,7 +150,8 @@ class LoadHistoryTest {
             after(1_000);
         }
 
-        assertThat(logged).extracting(line -> line.getArguments().getFirst()).containsExactly(1L, 10L, 4L);
+        assertThat(logged).extracting(line -> line.getArguments().getFirst()).containsExactly(1L,
+                10L, 4L);
         assertThat(logged.element().getArguments()).contains("long_reads", "user \"ann\"");
     }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class RecentClientsTest {
     private long nanos = -TimeUnit.DAYS.toNanos(1);
     private final Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(),
-            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 0, Map.of())), () -> nanos);
+            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 0, Map.of())),
+            () -> nanos);
     private final RecentClients clients = new RecentClients(scheduler::clients, () -> nanos);
 
     private Ticket call(String user) {
@@ -87,8 +88,9 @@ class RecentClientsTest {
         call("refused").countRefusal(Lane.LONG_READS);
         pass(1);
 
-        assertThat(ClientOrder.labels()).allSatisfy(label ->
-                assertThat(names(ClientOrder.labelled(label).orElseThrow())).startsWith(label));
+        assertThat(ClientOrder.labels())
+                .allSatisfy(label -> assertThat(names(ClientOrder.labelled(label).orElseThrow()))
+                        .startsWith(label));
     }
 
     @Test
@@ -113,15 +115,19 @@ class RecentClientsTest {
         TopClients top = clients.top(ClientOrder.LOAD);
 
         assertThat(top.clientCount()).isEqualTo(100);
-        assertThat(top.clients()).hasSize(20).allMatch(row -> row.name().equals("<".repeat(100) + "..."));
-        assertThat(top.json().getBytes(StandardCharsets.UTF_8)).hasSizeLessThan(Lane.SMALL_BYTES_MAX);
+        assertThat(top.clients()).hasSize(20)
+                .allMatch(row -> row.name().equals("<".repeat(100) + "..."));
+        assertThat(top.json().getBytes(StandardCharsets.UTF_8))
+                .hasSizeLessThan(Lane.SMALL_BYTES_MAX);
         assertThat(TopClients.parse(top.json())).isEqualTo(top);
     }
 
     @Test
     void nameStaysOneVisibleLine() {
-        request("João\u001b[2J\n\"\\" + Character.toString(0x202e) + Character.toString(0x200b), 0, 0);
+        request("João\u001b[2J\n\"\\" + Character.toString(0x202e) + Character.toString(0x200b), 0,
+                0);
 
-        assertThat(names(ClientOrder.LOAD)).containsExactly("João\\u001b[2J\\n\\\"\\\\\\u202e\\u200b");
+        assertThat(names(ClientOrder.LOAD))
+                .containsExactly("João\\u001b[2J\\n\\\"\\\\\\u202e\\u200b");
     }
 }
