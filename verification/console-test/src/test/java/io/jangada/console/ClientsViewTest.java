@@ -29,7 +29,7 @@ class ClientsViewTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = EtcdCluster.builder().members(1).start();
-        URI member = cluster.leader().endpoint();
+        URI member = cluster.endpoints().getFirst();
         for (String user : List.of("root", SCRIPT)) {
             post(member, "auth/user/add", "{'name': '" + user + "', 'password': 'right'}");
         }
@@ -48,7 +48,8 @@ class ClientsViewTest {
         Page other = openAs(SCRIPT);
         assertThat(other.getByText("Only users with the role root see the clients.")).isVisible();
         assertThat(other.locator("tbody tr")).hasCount(0);
-        other.evaluate("import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
+        other.evaluate(
+                "import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
 
         Page page = openAs("root");
         page.waitForResponse("**/console/api/clients/memory", Pages.button(page, "Memory")::click);
@@ -56,13 +57,14 @@ class ClientsViewTest {
         assertThat(page.locator("tbody")).containsText("user " + SCRIPT);
         assertThat(page.locator("main script")).hasCount(0);
         Pages.hasNoWordsOfJavaScript(page);
-        page.screenshot(new Page.ScreenshotOptions().setPath(Pages.PICTURES.resolve("console-clients.png")));
+        page.screenshot(new Page.ScreenshotOptions()
+                .setPath(Pages.PICTURES.resolve("console-clients.png")));
         page.setViewportSize(390, 900);
         Pages.fits(page);
     }
 
     private Page openAs(String user) {
-        Page page = pages.open(cluster.leader().endpoint(), "clients", 1280, ColorScheme.LIGHT);
+        Page page = pages.open(cluster.endpoints().getFirst(), "clients", 1280, ColorScheme.LIGHT);
         page.locator(".login input").first().fill(user);
         page.locator(".login input[type=password]").fill("right");
         page.keyboard().press("Enter");
