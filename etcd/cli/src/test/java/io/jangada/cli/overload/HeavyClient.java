@@ -42,10 +42,10 @@ final class HeavyClient {
 
     private final Burst burst;
     private final Client client;
-    private final int scale;
+    private final double scale;
     private final SplittableRandom random;
 
-    HeavyClient(Burst burst, Client client, int scale) {
+    HeavyClient(Burst burst, Client client, double scale) {
         this.burst = burst;
         this.client = client;
         this.scale = scale;
@@ -69,7 +69,7 @@ final class HeavyClient {
 
     private long lists() throws Exception {
         List<ManagedChannel> channels = connections();
-        return atOnce(upTo(20), i -> list(anyOf(channels), objectCount()));
+        return atOnce(upTo(40), i -> list(anyOf(channels), objectCount()));
     }
 
     private static Callable<Integer> list(Channel channel, int objectCount) {
@@ -84,7 +84,7 @@ final class HeavyClient {
     private long jsonLists() throws Exception {
         HttpClient http = client
                 .http(anyOf(List.of(HttpClient.Version.HTTP_1_1, HttpClient.Version.HTTP_2)));
-        return atOnce(upTo(8), i -> jsonList(http, objectCount()));
+        return atOnce(upTo(16), i -> jsonList(http, objectCount()));
     }
 
     private Callable<Integer> jsonList(HttpClient http, int objectCount) {
@@ -105,7 +105,7 @@ final class HeavyClient {
 
     private long largePuts() throws Exception {
         List<ManagedChannel> channels = connections();
-        return atOnce(upTo(32), i -> {
+        return atOnce(upTo(64), i -> {
             Channel channel = anyOf(channels);
             PutRequest put = Requests.put("/large/" + i % 4, random.nextInt(100_000, 1_400_000))
                     .build();
@@ -120,7 +120,7 @@ final class HeavyClient {
     private long frozenReader() {
         List<ManagedChannel> channels = connections();
         channels.forEach(Requests::revision);
-        int listCount = upTo(20);
+        int listCount = Math.max(upTo(40), 20); // Even the shortest run fills the memory for responses.
         for (int i = 0; i < listCount; i++) {
             Channel channel = anyOf(channels);
             send(channel, KVGrpc.getRangeMethod(), Requests.list(objectCount())).halfClose();
@@ -146,7 +146,7 @@ final class HeavyClient {
         Channel slow = client.connectSlowly(random.nextInt(2 << 20, 4 << 20));
         Future<?> events = key.watch(slow, 8, VERSION_COUNT);
         key.write(writer, VERSION_COUNT, 32_000);
-        long listCount = atOnce(3, i -> list(slow, objectCount()));
+        long listCount = atOnce(Math.min(upTo(4), 4), i -> list(slow, objectCount()));
         events.get();
         return listCount + 1;
     }
@@ -158,7 +158,7 @@ final class HeavyClient {
         key.write(writer, VERSION_COUNT, 2000);
         long count = 0;
         for (int wave = 0; wave < WAVE_COUNT; wave++) {
-            count += atOnce(upTo(30), i -> () -> {
+            count += atOnce(upTo(60), i -> () -> {
                 ManagedChannel channel = client.connect();
                 key.watch(channel, 1, VERSION_COUNT).get();
                 channel.shutdownNow();
@@ -175,7 +175,7 @@ final class HeavyClient {
         int earlierCount = random.nextInt(VERSION_COUNT / 2);
         key.write(writer, earlierCount, Requests.OBJECT_BYTES);
         List<ManagedChannel> channels = connections();
-        int watcherCount = upTo(25);
+        int watcherCount = upTo(50);
         List<CompletableFuture<Void>> streams = Stream
                 .generate(() -> key.watch(anyOf(channels), watcherCount, VERSION_COUNT)).limit(20)
                 .toList();
@@ -189,8 +189,8 @@ final class HeavyClient {
     /* One lease has many keys, like that of Kubernetes' events. The others have one each. */
     private long massExpiry() throws Exception {
         Channel channel = client.connect();
-        int manyCount = upTo(1000);
-        long keyCount = atOnce(upTo(200),
+        int manyCount = upTo(2000);
+        long keyCount = atOnce(upTo(400),
                 i -> () -> lease(channel, "/expiring/" + i + "/", i == 0 ? manyCount : 1));
         RangeRequest left = Requests.prefix("/expiring/").setCountOnly(true).build();
         Polling.until(() -> "the leases to expire", Polling.PATIENCE,
@@ -230,7 +230,7 @@ final class HeavyClient {
     }
 
     private int upTo(int countMax) {
-        return scale * random.nextInt(countMax / 2, countMax + 1);
+        return (int) Math.ceil(scale * random.nextInt(countMax / 2, countMax + 1));
     }
 
     private int objectCount() {

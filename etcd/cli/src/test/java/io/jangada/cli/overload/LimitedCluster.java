@@ -52,7 +52,7 @@ final class LimitedCluster implements AutoCloseable {
             command.addAll(urls.flags(dataDir, all));
             command.addAll(identity(urls.name()).memberFlags());
             command.addAll(plan.flags());
-            members.add(new LimitedMember(urls, dataDir, plan.memoryMib(), command));
+            members.add(new LimitedMember(urls, dataDir, plan, command));
             members.getLast().start();
         }
         members.forEach(LimitedMember::awaitReady);

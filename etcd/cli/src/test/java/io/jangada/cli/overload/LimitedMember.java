@@ -25,15 +25,14 @@ final class LimitedMember implements AutoCloseable {
     private Duration earlierCpuTime = Duration.ZERO;
 
     /** Does not start the member. */
-    LimitedMember(MemberUrls urls, Path dataDir, int memoryMib, List<String> command) {
+    LimitedMember(MemberUrls urls, Path dataDir, Plan plan, List<String> command) {
         this.urls = urls;
         this.dataDir = dataDir;
         process = new LoggedProcess(dataDir.resolveSibling(urls.name() + ".log"));
-        cgroup = Cgroup.maybeCreate((long) memoryMib << 20).orElse(null);
-        // Unlike in other tests, the optimizing compiler runs: its memory counts too.
-        String options = System.getProperty("jangada.load.options", "");
+        cgroup = Cgroup.maybeCreate((long) plan.memoryMib() << 20).orElse(null);
+        String options = plan.javaOptions() + " " + System.getProperty("jangada.load.options", "");
         if (cgroup == null) {
-            options += " -XX:MaxRAM=" + memoryMib + "m";
+            options += " -XX:MaxRAM=" + plan.memoryMib() + "m";
         } else {
             this.command.addAll(cgroup.wrapper());
         }

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 final class LoadRun implements AutoCloseable {
 
     private static final Duration OBSERVATION_INTERVAL = Duration.ofMillis(100);
-    private static final int SAMPLE_COUNT_MAX = 120;
+    private static final int SAMPLE_COUNT_MAX = 40;
 
     private final Plan plan;
     private final Server server;
@@ -81,8 +81,9 @@ final class LoadRun implements AutoCloseable {
                 Path.of("target", "soak-" + plan.seed() + "-" + plan.memoryMib() + ".csv"));
         while (hasTimeLeft() && cluster.exits().isEmpty()) {
             Duration due = elapsed().plus(plan.time().dividedBy(SAMPLE_COUNT_MAX));
-            play();
-            playWhile(() -> isBefore(due));
+            do {
+                playOrPause();
+            } while (isBefore(due) && cluster.exits().isEmpty());
             try {
                 sampler.sample(elapsed());
             } catch (IOException failed) {
@@ -94,6 +95,15 @@ final class LoadRun implements AutoCloseable {
 
     private void playWhile(BooleanSupplier condition) throws InterruptedException {
         while (condition.getAsBoolean() && cluster.exits().isEmpty()) {
+            playOrPause();
+        }
+    }
+
+    private void playOrPause() throws InterruptedException {
+        if (usesTooMuchCpu()) {
+            Duration end = elapsed().plusSeconds(1);
+            observeWhile(() -> isBefore(end));
+        } else {
             play();
         }
     }
@@ -107,7 +117,6 @@ final class LoadRun implements AutoCloseable {
             observeWhile(() -> !round.isDone() && isBefore(limit));
             round.collect(work).forEach(this::fail);
         }
-        observeWhile(() -> isBefore(plan.time()) && usesTooMuchCpu());
     }
 
     private void observeWhile(BooleanSupplier condition) throws InterruptedException {

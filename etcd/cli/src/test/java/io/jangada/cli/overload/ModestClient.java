@@ -41,8 +41,8 @@ final class ModestClient {
     static final String FAILURE = "failure: ";
     static final String LATENCY = "latency: ";
 
-    private static final long INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
-    private static final int WARM_UP_COUNT = 50;
+    private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+    private static final int WARM_UP_COUNT = 10;
     private static final int VALUE_BYTES = 2000;
 
     private final List<Channel> channels;

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.overload;
 
+import io.jangada.network.LoggedProcess;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.GoDuration;
 import java.time.Duration;
@@ -51,13 +52,18 @@ record Plan(long seed, Duration time, int memoryMib, int cpuPercent, boolean isM
     }
 
     /** The factor for the number of a heavy client's calls. More memory takes more load to fill, and the shortest run takes least. */
-    int scale() {
-        return time.isZero() ? 1 : Math.clamp(memoryMib / 256, 2, 8);
+    double scale() {
+        return time.isZero() ? 0.25 : Math.clamp(memoryMib / 512, 1, 4);
     }
 
     /** The flags beside those for addresses and TLS. The election timeout also sets the time after which a write times out. */
     List<String> flags() {
         return isMachineBusy ? List.of("--election-timeout=10000") : List.of();
+    }
+
+    /** Only the shortest run does without the optimizing compiler, whose memory counts too. */
+    String javaOptions() {
+        return time.isZero() ? LoggedProcess.JAVA_OPTIONS : "";
     }
 
     long lockTtlSeconds() {

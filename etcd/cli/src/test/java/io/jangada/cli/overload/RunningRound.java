@@ -25,7 +25,7 @@ final class RunningRound implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    void start(Rounds.Round round, Operator operator, int scale) {
+    void start(Rounds.Round round, Operator operator, double scale) {
         for (Burst burst : round.bursts()) {
             LimitedMember member = cluster.members().get(burst.member());
             add(burst.clientName(), member, burst.kind().unit,
