@@ -156,10 +156,12 @@ final class LaneQueue {
         return waiting.containsKey(client);
     }
 
-    /** Whether another client than {@code holder} waits only because the lane is full. */
-    boolean blocksOthers(Client holder) {
-        return isFull() && waiting.keySet().stream()
-                .anyMatch(client -> !client.equals(holder) && isBelowShare(client));
+    /** Whether another connection waits for memory that {@code holder} could free: of the lane, or of their client's share. */
+    boolean blocksOthers(Client.Connection holder) {
+        return waiting.keySet().stream()
+                .filter(client -> client.equals(holder.client) || (isFull() && isBelowShare(client)))
+                .flatMap(client -> connectionsOf(client).keySet().stream())
+                .anyMatch(other -> !other.equals(holder) && isBelowShare(other));
     }
 
     private boolean isFull() {

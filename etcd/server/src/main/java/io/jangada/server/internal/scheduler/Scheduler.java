@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler {
     /** The time between two calls of {@link #tick}. */
     public static final Duration TICK = Duration.ofSeconds(1);
-    /** How long a stalled call may keep memory for which other clients wait. */
+    /** How long a stalled call may keep memory for which other connections wait. */
     static final long BLOCKING_TICKS_MAX = 10;
     /** Refusals free this part of a lane at once, since the search for the heaviest call looks at all of them. */
     private static final int FREED_PARTS = 64;
@@ -93,9 +93,8 @@ public final class Scheduler {
 
     private void refuseStalled(LaneQueue queue) {
         for (Call call : Victims.stalled(clients, queue.lane)) {
-            Client client = call.connection.client;
             if (call.stalledTicks() > stalledTicksMax
-                    || (call.stalledTicks() > BLOCKING_TICKS_MAX && queue.blocksOthers(client))) {
+                    || (call.stalledTicks() > BLOCKING_TICKS_MAX && queue.blocksOthers(call.connection))) {
                 refuse(call, queue.lane);
             }
         }

@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
     private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
+    /** An estimate of the objects with which a message waits in Netty. They outweigh a tiny message. */
+    private static final int WRITE_BYTES = 256;
     /** A shorter message fits into one packet anyway. */
     private static final int GZIP_BYTES_MIN = 1 << 10;
 
@@ -120,7 +122,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
     /** Null if there is no memory for the message. The call then fails, and sends no later message. */
     private @Nullable Encoded encode(B message) {
         int bytes = message instanceof MessageLite sized ? sized.getSerializedSize() : 0;
-        Turn turn = ticket().sending(bytes);
+        Turn turn = ticket().sending((long) bytes + WRITE_BYTES);
         if (ticket().isClosed()) {
             return null;
         }

@@ -155,7 +155,19 @@ class SchedulerTest {
     }
 
     @Test
-    void clientThatHoldsUpOnlyItselfHasTheWholeStallTimeout() {
+    void frozenConnectionGivesWayToAnotherOneOfItsClient() {
+        turns.add(open("a/frozen").sending(4 * MIB));
+        turns.add(open("b/frozen").sending(MIB));
+        ask("a/reading", Lane.LARGE_RESPONSES, MIB);
+
+        pass(Scheduler.BLOCKING_TICKS_MAX + 1, () -> {});
+
+        assertThat(refused).containsExactly("a/frozen");
+        assertThat(served).containsExactly("a/reading");
+    }
+
+    @Test
+    void connectionThatHoldsUpOnlyItselfHasTheWholeStallTimeout() {
         turns.add(open("a/1").sending(9 * MIB));
         ask("a/1", Lane.LARGE_RESPONSES, MIB);
         pass(60, () -> {});
