@@ -5,6 +5,7 @@ import io.jangada.network.LoggedProcess;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.GoDuration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
@@ -58,7 +59,15 @@ record Plan(long seed, Duration time, int memoryMib, int cpuPercent, boolean isM
 
     /** The flags beside those for addresses and TLS. The election timeout also sets the time after which a write times out. */
     List<String> flags() {
-        return isMachineBusy ? List.of("--election-timeout=10000") : List.of();
+        List<String> flags = new ArrayList<>();
+        if (isMachineBusy) {
+            flags.add("--election-timeout=10000");
+        }
+        if (time.isZero()) {
+            // Without the optimizing compiler, AES-GCM takes five times as long as this cipher.
+            flags.addAll(List.of("--tls-max-version=TLS1.2", "--cipher-suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256"));
+        }
+        return flags;
     }
 
     /** Only the shortest run does without the optimizing compiler, whose memory counts too. */
@@ -67,6 +76,6 @@ record Plan(long seed, Duration time, int memoryMib, int cpuPercent, boolean isM
     }
 
     long lockTtlSeconds() {
-        return isMachineBusy ? 30 : 5;
+        return isMachineBusy ? 60 : 5;
     }
 }

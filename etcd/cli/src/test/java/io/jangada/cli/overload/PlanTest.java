@@ -16,6 +16,7 @@ class PlanTest {
     @Test
     void quietMachineGetsDefaultFlags() throws Exception {
         properties.setProperty("jangada.load.machine", "quiet");
+        properties.setProperty("jangada.load.time", "5m");
 
         assertThat(Plan.of(properties).flags()).isEmpty();
     }
