@@ -46,6 +46,9 @@ options=(
 server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
+# Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these classes once for
+# each record. So with the usual thresholds, the first 50 MB of large messages would hold up the event loops, and the heartbeats with them.
+server_options+=(-XX:CompileCommand=quiet "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider."{GHASH,GCTR,CounterMode}"::*,0.01")
 # A client command or a demo ends before the optimizing compiler would save more time than it takes.
 client_options=(-XX:TieredStopAtLevel=1)
 if [ "$java_version" -ge 24 ]; then

@@ -44,6 +44,16 @@ class LauncherOptionsTest {
                 .containsEntry(flag, value);
     }
 
+    /** The JVM would silently ignore a class that a later JDK has renamed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GHASH", "GCTR", "CounterMode"})
+    void memberCompilesItsCipherEarly(String name) throws ClassNotFoundException {
+        Class<?> cipher = Class.forName("com.sun.crypto.provider." + name);
+
+        assertThat(launcher.options("etcd")).containsSubsequence("-XX:CompileCommand=quiet",
+                "-XX:CompileCommand=CompileThresholdScaling," + cipher.getName() + "::*,0.01");
+    }
+
     @Test
     void versionIsPrintedWithAnotherCollector() {
         assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC").flags("etcd", "--version"))
