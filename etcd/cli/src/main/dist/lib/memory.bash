@@ -31,6 +31,8 @@ size_for_server() {
     # Each compiler and each arena of glibc holds memory. Their numbers would follow the processors, of which the node may have many.
     options+=(-XX:CICompilerCount=2)
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+    # glibc would raise this threshold after the first large value, and then keep the memory of such values when they are freed.
+    export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-131072}
   elif [ -r "$huge_pages" ] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
     options+=(-XX:+UseTransparentHugePages) # The kernel gives them only on request. They save processor time, and cost memory.
   fi

@@ -48,9 +48,11 @@ class LauncherMemoryTest {
     @Test
     void smallContainerSavesMemoryOutsideTheHeap() {
         launcher.containerMib(256);
-        launcher.with("THEN", "echo arenas=$MALLOC_ARENA_MAX").with("MALLOC_ARENA_MAX", "");
+        launcher.with("THEN", "echo arenas=$MALLOC_ARENA_MAX mmap=$MALLOC_MMAP_THRESHOLD_")
+                .with("MALLOC_ARENA_MAX", "").with("MALLOC_MMAP_THRESHOLD_", "");
 
-        assertThat(launcher.run("etcd").output()).contains("-XX:CICompilerCount=2", "arenas=2")
+        assertThat(launcher.run("etcd").output())
+                .contains("-XX:CICompilerCount=2", "arenas=2 mmap=131072")
                 .doesNotContain("HugePages");
     }
 
