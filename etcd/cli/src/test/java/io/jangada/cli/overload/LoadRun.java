@@ -28,6 +28,7 @@ final class LoadRun implements AutoCloseable {
     private final Map<String, Long> work = new HashMap<>();
     private final List<String> failures = new ArrayList<>();
     private int roundCount;
+    private Duration lastRoundEnd = Duration.ZERO;
     private long startNanos;
     private Duration startCpuTime = Duration.ZERO;
 
@@ -91,6 +92,10 @@ final class LoadRun implements AutoCloseable {
             }
         }
         failures.addAll(Growth.failures(sampler.samples(), elapsed()));
+        if (!isBefore(lastRoundEnd.multipliedBy(2))) {
+            failures.add("the second half had no round: " + plan.cpuPercent()
+                    + " % of a core is too little");
+        }
     }
 
     private void playWhile(BooleanSupplier condition) throws InterruptedException {
@@ -117,6 +122,7 @@ final class LoadRun implements AutoCloseable {
             observeWhile(() -> !round.isDone() && isBefore(limit));
             round.collect(work).forEach(this::fail);
         }
+        lastRoundEnd = elapsed();
     }
 
     private void observeWhile(BooleanSupplier condition) throws InterruptedException {

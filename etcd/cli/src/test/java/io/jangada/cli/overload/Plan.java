@@ -65,7 +65,8 @@ record Plan(long seed, Duration time, int memoryMib, int cpuPercent, boolean isM
         }
         if (time.isZero()) {
             // Without the optimizing compiler, AES-GCM takes five times as long as this cipher.
-            flags.addAll(List.of("--tls-max-version=TLS1.2", "--cipher-suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256"));
+            flags.addAll(List.of("--tls-max-version=TLS1.2",
+                    "--cipher-suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256"));
         }
         return flags;
     }
