@@ -23,7 +23,7 @@ final class ServerLoops implements EventLoops, AutoCloseable {
     public EventLoop loop(String name, Consumer<Throwable> failed) {
         EventLoop loop = threads.loop(name, failed);
         running.put(loop,
-                CompletableFuture.supplyAsync(Thread::currentThread, loop::execute).join());
+                CompletableFuture.supplyAsync(Thread::currentThread, loop).join());
         byName.put(name, loop);
         return loop;
     }
