@@ -66,7 +66,7 @@ class HttpHandlerTest {
 
     @Test
     void idleOrWaitingClientStaysConnected() {
-        client.pass(STALL.multipliedBy(3));
+        client.pass(STALL.plusSeconds(1)); // FirstBytes has its own, longer limit.
         client.say(REQUEST.formatted(1));
         client.pass(STALL.multipliedBy(3));
         answer(0);
