@@ -31,7 +31,8 @@ class LeftoversTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The JDK's own pools, whose idle threads stay for up to a minute. */
     private static final Pattern OF_THE_JDK = Pattern
-            .compile("ForkJoinPool.*|VirtualThread-.*|CompletableFutureDelayScheduler");
+            .compile("ForkJoinPool.*|VirtualThread-.*|CompletableFutureDelayScheduler"
+                    + "|process reaper");
     /** The files that newly loaded classes may open. */
     private static final int FILES_MORE = 10;
 
