@@ -53,10 +53,12 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
 
     /* The metrics, the console and the doctor all show this one judgement. */
     private ReportService judgeHealth() {
-        RecentClients clients = new RecentClients(shared.scheduler()::clients, group.member()::nanos);
+        RecentClients clients = new RecentClients(shared.scheduler()::clients,
+                group.member()::nanos);
         Checkup checkup = Checkup.start(group.member(), group.data().host(), shared.tls().opened(),
                 shared.threads().background(), shared.scheduler(), clients);
-        ReportService reports = new ReportService(checkup, clients, () -> shared.auth().state().enabled());
+        ReportService reports = new ReportService(checkup, clients,
+                () -> shared.auth().state().enabled());
         shared.metrics().attachHealth(() -> checkup.latest().gauges());
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);

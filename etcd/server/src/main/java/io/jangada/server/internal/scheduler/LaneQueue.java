@@ -159,7 +159,8 @@ final class LaneQueue {
     /** Whether another connection waits for memory that {@code holder} could free: of the lane, or of their client's share. */
     boolean blocksOthers(Client.Connection holder) {
         return waiting.keySet().stream()
-                .filter(client -> client.equals(holder.client) || (isFull() && isBelowShare(client)))
+                .filter(client -> client.equals(holder.client)
+                        || (isFull() && isBelowShare(client)))
                 .flatMap(client -> connectionsOf(client).keySet().stream())
                 .anyMatch(other -> !other.equals(holder) && isBelowShare(other));
     }

@@ -94,7 +94,8 @@ public final class Scheduler {
     private void refuseStalled(LaneQueue queue) {
         for (Call call : Victims.stalled(clients, queue.lane)) {
             if (call.stalledTicks() > stalledTicksMax
-                    || (call.stalledTicks() > BLOCKING_TICKS_MAX && queue.blocksOthers(call.connection))) {
+                    || (call.stalledTicks() > BLOCKING_TICKS_MAX
+                            && queue.blocksOthers(call.connection))) {
                 refuse(call, queue.lane);
             }
         }
