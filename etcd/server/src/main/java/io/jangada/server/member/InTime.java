@@ -34,14 +34,16 @@ final class InTime implements LocalMember.Answer {
 
     @Override
     public void done(MessageLite response, long revision) {
-        if (waiting.getAndSet(null) instanceof LocalMember.Answer answer) {
+        LocalMember.Answer answer = waiting.getAndSet(null);
+        if (answer != null) {
             answer.done(response, revision);
         }
     }
 
     @Override
     public void failed(EtcdError error) {
-        if (waiting.getAndSet(null) instanceof LocalMember.Answer answer) {
+        LocalMember.Answer answer = waiting.getAndSet(null);
+        if (answer != null) {
             answer.failed(error);
         }
     }
