@@ -20,6 +20,8 @@ final class OldGeneration {
     private static final String NAME = "Tenured Gen";
     /** Below this size, a collection is not worth its pause. */
     private static final long COLLECTED_BYTES_MIN = 64 << 20;
+    /** Under heavy writes, the log and the waiting requests take up to this much, in few large arrays. */
+    private static final long FEW_OBJECTS_BYTES_MAX = 256 << 20;
     /** A larger heap has the serial collector only if the user chose it. */
     private static final long HEAP_BYTES_MAX = 1L << 30;
     /** With twice the objects, the next pause may be twice as long. */
@@ -56,7 +58,7 @@ final class OldGeneration {
 
     /** The size for the next collection, after one that left {@code liveBytes}. With few objects, only a busy machine makes a long pause. */
     static long thresholdBytes(long liveBytes, Duration pause) {
-        if (liveBytes > COLLECTED_BYTES_MIN && pause.compareTo(PAUSE_MAX) > 0) {
+        if (liveBytes > FEW_OBJECTS_BYTES_MAX && pause.compareTo(PAUSE_MAX) > 0) {
             return NEVER;
         }
         return Math.max(2 * liveBytes, COLLECTED_BYTES_MIN);

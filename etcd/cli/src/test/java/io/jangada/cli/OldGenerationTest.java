@@ -28,9 +28,11 @@ class OldGenerationTest {
 
     @Test
     void longPauseForManyObjectsIsTheLastOne() {
-        assertThat(OldGeneration.thresholdBytes(100 << 20, Duration.ofMillis(150)))
-                .isEqualTo(200 << 20);
+        assertThat(OldGeneration.thresholdBytes(300 << 20, Duration.ofMillis(150)))
+                .isEqualTo(600 << 20);
         assertThat(OldGeneration.thresholdBytes(100 << 20, Duration.ofMillis(400)))
+                .isEqualTo(200 << 20);
+        assertThat(OldGeneration.thresholdBytes(300 << 20, Duration.ofMillis(400)))
                 .isEqualTo(OldGeneration.NEVER);
         assertThat(OldGeneration.thresholdBytes(20 << 20, Duration.ofSeconds(5)))
                 .isEqualTo(64 << 20);
