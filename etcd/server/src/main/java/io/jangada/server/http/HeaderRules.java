@@ -62,8 +62,9 @@ final class HeaderRules extends Http2FrameListenerDecorator {
     }
 
     private static boolean hasControlCharacter(AsciiString value) {
-        for (int i = 0; i < value.length(); i++) {
-            char next = value.charAt(i);
+        byte[] bytes = value.array(); // Each call passes here, and charAt is several times as slow.
+        for (int i = value.arrayOffset(), end = i + value.length(); i < end; i++) {
+            int next = Byte.toUnsignedInt(bytes[i]);
             if ((next < ' ' && next != '\t') || next == 0x7f) {
                 return true;
             }
