@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * linearizable as the first, and no compaction can overtake it. For one thread at a time.
  */
 final class ReadCall<T extends Message> {
+    /** Such a response is smaller than its call, so a wait would save no memory. */
+    private static final int TINY_BYTES_MAX = 1 << 10;
+
     private final ScheduledCall<T> call;
     private final Read<T> read;
     private final ResponseMemory memory;
@@ -65,7 +68,9 @@ final class ReadCall<T extends Message> {
         T response;
         try {
             response = read.whole(metered, allowance);
-            memory.cover(response.getSerializedSize());
+            if (response.getSerializedSize() > TINY_BYTES_MAX) {
+                memory.cover(response.getSerializedSize());
+            }
         } catch (NoTurn missing) {
             await(missing);
             return;

@@ -97,11 +97,13 @@ class ScheduledReadsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"large0, LARGE_RESPONSES", "small0, SMALL_RESPONSES"})
+    @CsvSource({"large0, LARGE_RESPONSES", "pod0, SMALL_RESPONSES"})
     void singleKeyWaitsForTheMemoryOfItsSize(String name, Lane full) {
         Turn occupied = one.occupy(full);
         var get = range(key(name).build());
+        var tiny = range(key("small0").build());
         one.run(1);
+        assertThat(tiny.isOk()).isTrue();
         assertThat(get.status()).isEmpty();
 
         occupied.end();

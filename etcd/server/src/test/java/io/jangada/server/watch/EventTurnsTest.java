@@ -166,6 +166,7 @@ class EventTurnsTest {
         peer.cancel(0);
         peer.cancel(0);
         run();
+        readAll();
         assertThat(watcher.hasEnded).isTrue();
         assertThat(used(Lane.OPEN_CALLS)).isZero();
     }

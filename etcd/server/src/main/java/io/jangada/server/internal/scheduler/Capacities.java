@@ -27,9 +27,9 @@ public record Capacities(Sizes sizes, ClientLimits limits) {
     long limit(Lane lane) {
         return switch (lane) {
             case OPEN_CALLS -> of(lane);
-            case SMALL_RESPONSES -> 4 * of(lane);
             case LARGE_RESPONSES -> responseBytes();
-            case LARGE_REQUESTS, SHORT_READS, LONG_READS, SMALL_WRITES, LARGE_WRITES ->
+            case LARGE_REQUESTS, SMALL_RESPONSES, SHORT_READS, LONG_READS, SMALL_WRITES,
+                    LARGE_WRITES ->
                 Long.MAX_VALUE;
         };
     }

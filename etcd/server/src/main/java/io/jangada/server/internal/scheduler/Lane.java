@@ -7,7 +7,7 @@ package io.jangada.server.internal.scheduler;
  * <p>A call that has a turn may wait only for a lane that comes later here. So no two calls wait for each other.
  */
 public enum Lane {
-    /** The bytes that cannot wait, because they exist already: connections, calls, watchers, and the first bytes of each request. */
+    /** The bytes that cannot wait: connections, calls, watchers, starts of requests, and small responses without a turn. */
     OPEN_CALLS,
     /** The bytes of large requests. Flow control keeps a request at its client until it has a turn. */
     LARGE_REQUESTS,

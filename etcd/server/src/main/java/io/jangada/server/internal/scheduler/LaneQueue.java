@@ -23,6 +23,8 @@ final class LaneQueue {
     /** A client that freezes keeps its memory. So it gets only a part, even while nobody else asks. */
     private static final int CLIENT_PARTS = 2;
     private static final int CONNECTION_PARTS = 8;
+    /** With its reserve, the lane of small responses holds this many times its capacity. */
+    static final int RESERVE_FACTOR = 3;
 
     final Lane lane;
     final long capacity;
@@ -58,7 +60,7 @@ final class LaneQueue {
     private boolean mayUseReserve(Client.Connection connection) {
         return lane == Lane.SMALL_RESPONSES
                 && connection.used[lane.index()] <= Lane.SMALL_BYTES_MAX / 8
-                && used < limit - capacity;
+                && used < RESERVE_FACTOR * capacity;
     }
 
     private boolean isBelowShare(Client client) {

@@ -178,7 +178,11 @@ public final class Scheduler {
         Claim claim;
         synchronized (this) {
             Claim asked = call.response;
-            claim = new Claim(call, asked == null ? Lane.ofResponse(bytes) : asked.lane, bytes);
+            // Responses without a turn must not fill the small lane: the small reads of all clients would wait.
+            Lane withoutTurn = bytes > Lane.SMALL_BYTES_MAX
+                    ? Lane.LARGE_RESPONSES
+                    : Lane.OPEN_CALLS;
+            claim = new Claim(call, asked == null ? withoutTurn : asked.lane, bytes);
             if (asked == null && !call.isClosed) {
                 keepLimit(claim.lane);
             }

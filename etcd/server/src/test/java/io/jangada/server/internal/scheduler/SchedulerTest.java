@@ -114,6 +114,18 @@ class SchedulerTest {
     }
 
     @Test
+    void unreadResultsOfWritesHoldUpNoSmallRead() {
+        for (int i = 0; i < 1_000; i++) {
+            turns.add(open("frozen/1").sending(Lane.SMALL_BYTES_MAX));
+        }
+
+        ask("b/1", Lane.SMALL_RESPONSES, Lane.SMALL_BYTES_MAX);
+
+        assertThat(served).containsExactly("b/1");
+        assertThat(refused).containsOnly("frozen/1");
+    }
+
+    @Test
     void tooManyWaitingReadsRefuseTheLongestLine() {
         for (int i = 0; i < 2 + READS_WAITING_MAX; i++) {
             ask("a/1", Lane.LONG_READS, 1);
@@ -278,7 +290,8 @@ class SchedulerTest {
             }
             LaneQueue queue = scheduler.queue(lane);
             assertThat(queue.used()).isLessThan(
-                    lane == Lane.SMALL_RESPONSES ? queue.limit : queue.capacity + amountMax);
+                    (lane == Lane.SMALL_RESPONSES ? LaneQueue.RESERVE_FACTOR : 1) * queue.capacity
+                            + amountMax);
         }
         endAll();
         assertThat(scheduler.load().lanes()).allMatch(lane -> lane.waiting() == 0);
