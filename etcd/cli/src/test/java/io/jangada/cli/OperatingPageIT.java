@@ -45,6 +45,7 @@ class OperatingPageIT {
     private static final String STARTING = "Starting a cluster";
     private static final String CHECKING = "Checking a member or a cluster";
     private static final String LAGGING = "Which follower lags";
+    private static final String LOAD = "Which client causes the load";
     private static final String JUDGING = "How a member judges itself";
     private static final String FINDING = "Finding the members by a registry or by DNS";
     private static final String DISKS = "When disks die";
@@ -122,8 +123,7 @@ class OperatingPageIT {
     /** One cluster goes through all that may happen to it. */
     @Test
     @Runs({STARTING, CHECKING, LAGGING, JUDGING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY,
-        RESTORING,
-        FORCING})
+        RESTORING, FORCING, LOAD})
     void clusterKeepsItsWritesThroughAllRecipes(TestInfo test) throws Exception {
         String start = command(STARTING, "jangada server --name m1");
         startsAndIsChecked(start);
@@ -159,6 +159,8 @@ class OperatingPageIT {
         assertNoProblem(machine(2).attempt(command(CHECKING, "jangada doctor")));
         assertThat(machine(1).run(command(LAGGING, "jangada endpoint status"))).contains(
                 page.quoted(LAGGING, "RAFT APPLIED INDEX"), machine(2).id(), machine(3).id());
+        assertThat(machine(1).run(command(LOAD, "jangada top")).lines())
+                .filteredOn(line -> line.contains(page.quoted(LOAD, "REQUESTS/S"))).hasSize(3);
         assertThat(machine(1).run(command(JUDGING, "curl"))).contains("\"certificates\"")
                 .doesNotContain("problem");
         assertThat(machine(1).run(command(LOGS, "etcdctl member list"))).contains(machine(2).id());
