@@ -82,8 +82,11 @@ derive_heap() {
     heap=$((memory / 2 < 16 * GIB ? memory / 2 : 16 * GIB))
   elif [ "$memory" -ge $((576 * MIB)) ]; then
     heap=$((memory - 256 * MIB < GIB ? memory - 256 * MIB : GIB))
+  elif [ "$memory" -ge $((228 * MIB)) ]; then
+    heap=$(((memory - 96 * MIB) * 2 / 3))
   else
-    heap=$((memory > 144 * MIB ? (memory - 96 * MIB) * 2 / 3 : 32 * MIB))
+    # Under load, the rest does not fit into less than 140 MiB: most of it is classes and compiled code.
+    heap=$((memory > 172 * MIB ? memory - 140 * MIB : 32 * MIB))
   fi
   if user_size InitialHeapSize && [ "$kib" -gt "$heap" ]; then heap=$kib; fi
   options+=("-Xmx${heap}k")

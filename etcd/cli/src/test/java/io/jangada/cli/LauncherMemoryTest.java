@@ -23,7 +23,7 @@ class LauncherMemoryTest {
 
     /* The table in docs/server/sizing.md. */
     @ParameterizedTest
-    @CsvSource({"192, 64, 32, Serial", "384, 192, 96, Serial", "768, 512, 256, Serial",
+    @CsvSource({"192, 52, 32, Serial", "384, 192, 96, Serial", "768, 512, 256, Serial",
         "1280, 1024, 1024, Serial", "2048, 1024, 1024, Serial", "4096, 2048, 2048, G1",
         "65536, 16384, 16384, G1"})
     void limitOfTheContainerDecidesHeapAndCollector(long limitMib, long heapMib, long directMib,

@@ -22,11 +22,11 @@ public final class EntryMemory {
 
     private EntryMemory() {}
 
-    /** The memory of a member in this process: half of the heap beyond its fixed part, but at least an eighth of the heap. */
+    /** The memory of a member in this process: half of the heap beyond its fixed part, but at least a sixth of the heap. */
     public static long ofProcess() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         return Math.min(BYTES_MAX,
-                Math.max(heapBytes / 8, (heapBytes - Sizes.FIXED_HEAP_BYTES) / 2));
+                Math.max(heapBytes / 6, (heapBytes - Sizes.FIXED_HEAP_BYTES) / 2));
     }
 
     /** The memory of the smallest one of {@code members}, in a state of {@code version}. */

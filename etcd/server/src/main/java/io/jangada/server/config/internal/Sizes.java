@@ -48,7 +48,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
 
     /** The heap for the latest values of keys. */
     public long keyCacheBytes() {
-        return Math.min(heapBytes / 8, 16 * MIB);
+        return Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 4, MIB, 16 * MIB);
     }
 
     /** The size of the writes that wait for their result. The member holds each of them several times. */
@@ -63,7 +63,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
 
     /** The memory for blocks that RocksDB has read. */
     public long blockCacheBytes() {
-        return Math.max(writeBuffersBytes(), memoryBytes / 64);
+        return Math.max(memoryBytes < 256 * MIB ? 3 * MIB : writeBuffersBytes(), memoryBytes / 64);
     }
 
     /** The number of threads that flush and merge RocksDB's files. */

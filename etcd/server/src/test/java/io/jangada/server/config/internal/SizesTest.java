@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SizesTest {
     @ParameterizedTest
-    @CsvSource({"64, 32, 4, 4, 4", "192, 64, 6, 6, 8", "768, 512, 24, 24, 16",
+    @CsvSource({"64, 32, 3, 4, 1", "192, 52, 3, 6, 1", "768, 512, 24, 24, 16",
         "1280, 1024, 32, 32, 16", "8192, 4096, 128, 32, 16"})
     void cachesFollowTheMemory(long memoryMib, long heapMib, long blocksMib, long buffersMib,
             long keysMib) {
