@@ -126,7 +126,7 @@ public final class ApplyBatch {
 
     private boolean isLatest(ChangeId id, ByteString key) {
         return key.isEmpty()
-                || reads().current(key).map(last -> last.link().id().isBefore(id)).orElse(true);
+                || reads().currentRow(key).map(last -> last.link().id().isBefore(id)).orElse(true);
     }
 
     /**

@@ -21,7 +21,7 @@ public final class Event {
     }
 
     /**
-     * An event without the previous key-value, from history or from a very large transaction. The
+     * An event without the previous key-value, which was not read or is too large to keep. The
      * key's change before it was {@code previousChange}.
      */
     Event(EventType type, KeyValue keyValue, ChangeId previousChange) {

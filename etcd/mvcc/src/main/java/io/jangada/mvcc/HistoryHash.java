@@ -4,7 +4,6 @@ package io.jangada.mvcc;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
-import java.util.zip.CRC32C;
 
 /**
  * The hash by which members compare their histories (etcd: HashKV).
@@ -21,9 +20,9 @@ final class HistoryHash {
 
     static KvHash of(Reads reads, long asked) {
         if (asked < 0) { // The history up to a negative revision is empty.
-            CRC32C nothing = new CRC32C();
-            nothing.update(BUCKET.asReadOnlyByteBuffer());
-            return new KvHash(nothing.getValue(), reads.compactRevision(), asked,
+            Checksum nothing = new Checksum();
+            nothing.add(BUCKET);
+            return new KvHash(nothing.value(), reads.compactRevision(), asked,
                     reads.revision());
         }
         return of(reads, reads.resolved(asked), reads.compactRevision());
@@ -34,37 +33,39 @@ final class HistoryHash {
      * were compacted later must still exist.
      */
     static KvHash of(Reads reads, long revision, long compactRevision) {
+        return of(reads, revision, compactRevision, ReplacedPuts.COUNT_MAX);
+    }
+
+    /** Reads the history in order. It looks up keys only if it finds more than {@code replacedCountMax} {@link ReplacedPuts}. */
+    static KvHash of(Reads reads, long revision, long compactRevision, int replacedCountMax) {
         BumpRow bump = new BumpRow(reads.reader(), revision);
         long keptAt = revision >= 1 && (bump.rest().isPresent() || reads.hasKeys(revision))
                 ? revision
                 : compactRevision;
-        CRC32C crc = new CRC32C();
-        crc.update(BUCKET.asReadOnlyByteBuffer());
+        ReplacedPuts replaced = ReplacedPuts.find(reads, compactRevision, keptAt, replacedCountMax);
+        Checksum crc = new Checksum();
+        crc.add(BUCKET);
         try (Cursor rows = reads.reader().cursor(Table.HISTORY, ByteString.EMPTY,
                 Rows.historyFrom(revision + 1));
                 Lookback lookback = new Lookback(reads.reader(), KeyRange.ALL)) {
             for (; rows.isValid(); rows.next()) {
                 Version version = Version.decode(rows.value());
-                if (version.link().id().main() > compactRevision
-                        || isKept(version, keptAt, reads, lookback)) {
-                    ByteString position = rows.key();
-                    bump.takeBefore(position).map(ByteString::asReadOnlyByteBuffer)
-                            .ifPresent(crc::update);
-                    crc.update(position.asReadOnlyByteBuffer());
-                    crc.update(version.content().asReadOnlyByteBuffer());
+                ChangeId id = version.link().id();
+                if (id.main() > compactRevision || (id.isPut() && !replaced.contains(id)
+                        && (!replaced.mayLack(id) || isNewest(version, keptAt, reads, lookback)))) {
+                    bump.takeBefore(rows.key()).ifPresent(crc::add);
+                    crc.add(rows.key());
+                    crc.add(version.content());
                 }
             }
         }
-        bump.rest().map(ByteString::asReadOnlyByteBuffer).ifPresent(crc::update);
-        return new KvHash(crc.getValue(), compactRevision, revision, reads.revision());
+        bump.rest().ifPresent(crc::add);
+        return new KvHash(crc.value(), compactRevision, revision, reads.revision());
     }
 
-    private static boolean isKept(Version version, long keptAt, Reads reads, Lookback lookback) {
-        if (!version.isPut()) {
-            return false;
-        }
+    private static boolean isNewest(Version version, long keptAt, Reads reads, Lookback lookback) {
         ByteString key = version.keyValue().key();
-        return reads.current(key)
+        return reads.currentRow(key)
                 .map(latest -> lookback.find(key, latest.link(), keptAt)
                         .equals(version.link().id()))
                 .orElse(false);

@@ -68,7 +68,7 @@ public final class HistoryImport implements AutoCloseable {
             BumpRow.add(id, pending);
             return;
         }
-        Optional<Version> latest = reads().current(key);
+        Optional<Version> latest = reads().currentRow(key);
         Link link = latest.map(version -> version.link().next(id, NEVER))
                 .orElseGet(() -> Link.first(id));
         ByteString row = Version.encode(link, changed);
@@ -79,7 +79,7 @@ public final class HistoryImport implements AutoCloseable {
             pending.put(Table.INDEX, Rows.milestone(Rows.indexOf(key), id.main(), id.sub()),
                     Rows.milestoneValue(id.type()));
         }
-        attach(key, latest.filter(Version::isPut).map(before -> before.keyValue().lease())
+        attach(key, latest.filter(Version::isPut).map(put -> Present.of(key, put, reads().reader()).keyValue().lease())
                 .orElse(0L), changed.lease());
         flushIfFull();
     }

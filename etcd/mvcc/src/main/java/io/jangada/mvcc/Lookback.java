@@ -6,6 +6,9 @@ import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +113,23 @@ final class Lookback implements AutoCloseable {
 
     /** Reads the change {@code id} from {@code reader}. */
     static Version version(BackendReader reader, ChangeId id) {
-        Version found = reader.get(Table.HISTORY, id.row()).map(Version::decode).orElseThrow(
+        return checked(id, reader.get(Table.HISTORY, id.row()));
+    }
+
+    /** Reads the changes {@code ids} from {@code reader} together. */
+    static List<Version> versions(BackendReader reader, List<ChangeId> ids) {
+        if (ids.size() == 1) {
+            return List.of(version(reader, ids.getFirst()));
+        }
+        List<Version> found = new ArrayList<>(ids.size());
+        for (Optional<ByteString> row : reader.getAll(Table.HISTORY, ids.stream().map(ChangeId::row).toList())) {
+            found.add(checked(ids.get(found.size()), row));
+        }
+        return found;
+    }
+
+    private static Version checked(ChangeId id, Optional<ByteString> row) {
+        Version found = row.map(Version::decode).orElseThrow(
                 () -> new CorruptStoreException("history lacks a change that is named: " + id));
         if (!found.link().id().equals(id)) {
             throw new CorruptStoreException(

@@ -17,28 +17,18 @@ final class PresentRows implements AutoCloseable {
      */
     private static final int WALKED = 16;
 
-    /** The part of each row that the cursor reads. */
-    enum Part {
-        /** The first {@link Version#HEAD_BYTES_MAX} bytes, which describe the rest. */
-        HEAD,
-        /** The whole row. */
-        WHOLE
-    }
-
     private final KeyCounts counts;
-    private final Part part;
     private final Cursor rows;
     private ByteString row = ByteString.EMPTY;
 
     /** Starts at the first row of {@code range} in {@code state}. */
-    PresentRows(Reads state, KeyRange range, Part part) {
-        this(state, range.key(), range.end(), part);
+    PresentRows(Reads state, KeyRange range) {
+        this(state, range.key(), range.end());
     }
 
     /** Starts at the first row in [from, to). */
-    PresentRows(Reads state, ByteString from, ByteString to, Part part) {
+    PresentRows(Reads state, ByteString from, ByteString to) {
         this.counts = state.counts();
-        this.part = part;
         this.rows = state.reader().cursor(Table.CURRENT, from, to);
         boolean settled = false;
         try {
@@ -64,20 +54,14 @@ final class PresentRows implements AutoCloseable {
         return rows.key();
     }
 
-    /** The requested part of the current row. */
     ByteString row() {
         return row;
-    }
-
-    /** The length of the whole current row. */
-    int rowBytes() {
-        return rows.valueBytes();
     }
 
     private void settle() {
         int deleted = 0;
         while (rows.isValid()) {
-            row = part == Part.WHOLE ? rows.value() : rows.valueHead(Version.HEAD_BYTES_MAX);
+            row = rows.value();
             if (Version.isPut(row)) {
                 return;
             }

@@ -71,8 +71,8 @@ public final class ReadView implements AutoCloseable {
     }
 
     /**
-     * The size of the key-values that {@link #page} would return for the same arguments. For
-     * complete key-values at the latest revision, it does not read their values.
+     * The size of the key-values that {@link #page} would return for the same arguments. It reads
+     * a long value only if its key has changed since the requested revision.
      *
      * @throws CompactedException if the requested revision is before the compact revision
      * @throws FutureRevisionException if the requested revision does not exist yet
@@ -81,7 +81,7 @@ public final class ReadView implements AutoCloseable {
         return reads.measure(range, options, bytesMax);
     }
 
-    /** The latest key-value of {@code key}. This is the cheapest read, because it reads one row. */
+    /** The latest key-value of {@code key}. This is the cheapest read, because it reads at most two rows. */
     public Optional<KeyValue> get(ByteString key) {
         return reads.latest(key);
     }

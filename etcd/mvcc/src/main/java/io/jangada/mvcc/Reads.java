@@ -2,7 +2,6 @@
 package io.jangada.mvcc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.ByteOrder;
@@ -47,9 +46,7 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             return 0;
         }
         if (range.isSingle()) {
-            return (at == revision
-                    ? present(range.key(), false).isPresent()
-                    : at(range.key(), at).isPresent()) ? 1 : 0;
+            return presentAt(range.key(), at).isPresent() ? 1 : 0;
         }
         return at == revision
                 ? counts.count(reader, range.key(), range.end())
@@ -58,101 +55,52 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
 
     /** See {@link ReadView#page}. */
     RangePage page(KeyRange range, RangeOptions options, long bytesMax) {
-        Collector found = new Collector(options, bytesMax);
-        collect(range, found);
-        return found.page();
+        return collect(range, options, bytesMax).page(reader);
     }
 
     /** See {@link ReadView#measure}. */
     RangeSize measure(KeyRange range, RangeOptions options, long bytesMax) {
-        Ruler ruler = new Ruler(options.limit(), bytesMax);
-        boolean isLatest = resolved(options.revision()) == revision;
-        if (isLatest && options.content() == Content.KEYS_AND_VALUES && !range.isEmpty()
-                && !range.isSingle()) {
-            return measureCurrent(range, ruler);
-        }
-        RangePage page = page(range, options, bytesMax);
-        page.keyValues().forEach(kv -> ruler.add(kv.key(), kv.encodedBytes()));
-        return ruler.size(page.hasMore());
+        return collect(range, options, bytesMax).size();
     }
 
-    private RangeSize measureCurrent(KeyRange range, Ruler ruler) {
-        try (PresentRows rows = new PresentRows(this, range, PresentRows.Part.HEAD)) {
-            for (; rows.isValid(); rows.next()) {
-                if (!ruler.wantsMore()) {
-                    return ruler.size(true);
-                }
-                Link link = Version.link(rows.row());
-                ruler.add(rows.key(), Version.keyValueBytes(link, rows.row(), rows.rowBytes()));
-            }
-            return ruler.size(false);
-        }
-    }
-
-    private void collect(KeyRange range, Collector found) {
-        long at = resolved(found.options.revision());
+    private PageBuilder collect(KeyRange range, RangeOptions options, long bytesMax) {
+        long at = resolved(options.revision());
+        PageBuilder found = new PageBuilder(options, bytesMax);
         if (range.isEmpty()) {
-            return;
+            return found;
         }
         if (range.isSingle()) {
-            (at == revision
-                    ? present(range.key(), found.wantsValues()).map(Present::keyValue)
-                    : at(range.key(), at)).ifPresent(found::add);
+            presentAt(range.key(), at).ifPresent(found::add);
         } else if (at == revision) {
             scanCurrent(range, found);
         } else {
             scanBack(range, at, found);
         }
+        return found;
     }
 
     /** The key-value of {@code key} at the latest revision. */
     Optional<KeyValue> latest(ByteString key) {
-        return current(key).filter(Version::isPut).map(Version::keyValue);
+        return at(key, revision);
     }
 
     /**
-     * The latest change of {@code key}. It may be a tombstone that still has a row. Empty if there
-     * is no row.
-     */
-    Optional<Version> current(ByteString key) {
-        return reader.get(Table.CURRENT, key).map(this::version);
-    }
-
-    /**
-     * Like {@link #current}, but does not fetch a large key-value: see {@link Version#isInHistory}.
+     * The row of {@code key} in CURRENT. It may be a tombstone, or {@linkplain Version#isInHistory lack its value}.
      */
     Optional<Version> currentRow(ByteString key) {
         return reader.get(Table.CURRENT, key).map(Version::decode);
     }
-
-    /** Decodes a row of CURRENT, and fetches a large key-value from HISTORY. */
-    Version version(ByteString row) {
-        Version found = Version.decode(row);
-        return found.isInHistory() ? Lookback.version(reader, found.link().id()) : found;
-    }
-
-    /** An existing key with its latest change. */
-    record Present(Link link, KeyValue keyValue) {}
 
     /**
      * The latest key-value of {@code key}, if the key exists. A long value is only read if
      * {@code wanted}.
      */
     Optional<Present> present(ByteString key, boolean wanted) {
-        return reader.get(Table.CURRENT, key).filter(Version::isPut).map(Version::decode)
-                .map(row -> new Present(row.link(),
-                        row.isInHistory() ? longOne(key, row, wanted) : row.keyValue()));
+        return presentAt(key, revision).map(found -> wanted ? found.whole(reader) : found);
     }
 
-    private Present present(PresentRows rows, boolean wanted) {
-        Version row = Version.decode(rows.row());
-        return new Present(row.link(),
-                row.isInHistory() ? longOne(rows.key(), row, wanted) : row.keyValue());
-    }
-
-    private KeyValue longOne(ByteString key, Version row, boolean wanted) {
-        return (wanted ? Optional.<KeyValue>empty() : row.withoutValue(key))
-                .orElseGet(() -> Lookback.version(reader, row.link().id()).keyValue());
+    private Present present(PresentRows rows) {
+        return Present.of(rows.key(), Version.decode(rows.row()), reader);
     }
 
     /**
@@ -162,9 +110,9 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
     List<Present> present(ByteString from, ByteString to, boolean wanted, long bytesMax) {
         List<Present> found = new ArrayList<>();
         long bytes = 0;
-        try (PresentRows rows = new PresentRows(this, from, to, PresentRows.Part.WHOLE)) {
+        try (PresentRows rows = new PresentRows(this, from, to)) {
             for (; rows.isValid() && bytes < bytesMax; rows.next()) {
-                Present here = present(rows, wanted);
+                Present here = wanted ? present(rows).whole(reader) : present(rows);
                 found.add(here);
                 bytes += here.keyValue().encodedBytes();
             }
@@ -174,25 +122,22 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
 
     /** The key-value of {@code key} at {@code atRevision}, which must be readable. */
     Optional<KeyValue> at(ByteString key, long atRevision) {
-        if (atRevision == revision) {
-            return latest(key);
-        }
-        Optional<Version> current = currentRow(key);
-        if (current.isEmpty()) {
-            return Optional.empty();
-        }
-        Version latest = current.get();
+        return presentAt(key, atRevision).map(found -> found.whole(reader).keyValue());
+    }
+
+    private Optional<Present> presentAt(ByteString key, long atRevision) {
         try (Lookback lookback = new Lookback(reader, KeyRange.single(key))) {
-            ChangeId change = lookback.find(key, latest.link(), atRevision);
-            return change.isPut()
-                    ? Optional.of(keyValue(change, latest, lookback))
-                    : Optional.empty();
+            return currentRow(key).flatMap(latest -> presentAt(key, latest, atRevision, lookback));
         }
     }
 
-    private static KeyValue keyValue(ChangeId change, Version latest, Lookback lookback) {
-        boolean isAtHand = change.equals(latest.link().id()) && !latest.isInHistory();
-        return (isAtHand ? latest : lookback.version(change)).keyValue();
+    private Optional<Present> presentAt(ByteString key, Version latest, long atRevision, Lookback lookback) {
+        ChangeId change = atRevision == revision ? latest.link().id() : lookback.find(key, latest.link(), atRevision);
+        if (!change.isPut()) {
+            return Optional.empty();
+        }
+        Version put = change.equals(latest.link().id()) ? latest : lookback.version(change);
+        return Optional.of(Present.of(key, put, reader));
     }
 
     /**
@@ -313,27 +258,25 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return found;
     }
 
-    private void scanCurrent(KeyRange range, Collector found) {
-        try (PresentRows rows = new PresentRows(this, range, PresentRows.Part.WHOLE)) {
+    private void scanCurrent(KeyRange range, PageBuilder found) {
+        try (PresentRows rows = new PresentRows(this, range)) {
             for (; rows.isValid() && found.wantsMore(); rows.next()) {
-                found.add(present(rows, found.wantsValues()).keyValue());
+                found.add(present(rows));
             }
-            found.leave(rows.isValid());
+            if (rows.isValid()) {
+                found.leaveOut();
+            }
         }
     }
 
-    private void scanBack(KeyRange range, long at, Collector found) {
+    private void scanBack(KeyRange range, long at, PageBuilder found) {
         try (Cursor rows = reader.cursor(Table.CURRENT, range.key(), range.end());
                 Lookback lookback = new Lookback(reader, range)) {
-            for (; rows.isValid() && !found.hasMore; rows.next()) {
-                if (!found.wantsMore()) {
-                    found.leave(lookback.find(rows.key(), link(rows), at).isPut());
-                    continue;
-                }
-                Version latest = Version.decode(rows.value());
-                ChangeId change = lookback.find(rows.key(), latest.link(), at);
-                if (change.isPut()) {
-                    found.add(keyValue(change, latest, lookback));
+            for (; rows.isValid() && !found.hasMore(); rows.next()) {
+                if (found.wantsMore()) {
+                    presentAt(rows.key(), Version.decode(rows.value()), at, lookback).ifPresent(found::add);
+                } else if (lookback.find(rows.key(), link(rows), at).isPut()) {
+                    found.leaveOut();
                 }
             }
         }
@@ -342,81 +285,5 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
     /** The link of the row at {@code rows}. It reads only the head, because values may be long. */
     static Link link(Cursor rows) {
         return Version.link(rows.valueHead(Version.HEAD_BYTES_MAX));
-    }
-
-    /** Measures the size of key-values. */
-    private static final class Ruler {
-        private final long limit;
-        private final long bytesMax;
-        private long count;
-        /**
-         * The size without the length prefixes, which the byte limit of a page does not count
-         * either.
-         */
-        private long encodedBytes;
-        private long bytes;
-        private ByteString last = ByteString.EMPTY;
-
-        Ruler(long limit, long bytesMax) {
-            this.limit = limit;
-            this.bytesMax = bytesMax;
-        }
-
-        boolean wantsMore() {
-            return encodedBytes < bytesMax && (limit <= 0 || count < limit);
-        }
-
-        void add(ByteString key, int encoded) {
-            count++;
-            encodedBytes += encoded;
-            bytes += CodedOutputStream.computeUInt32SizeNoTag(encoded) + encoded;
-            last = key;
-        }
-
-        RangeSize size(boolean hasMore) {
-            return new RangeSize(count, bytes, last, hasMore);
-        }
-    }
-
-    /** Collects the key-values that the options demand. */
-    private static final class Collector {
-        private final RangeOptions options;
-        private final long bytesMax;
-        private final List<KeyValue> keyValues = new ArrayList<>();
-        private long bytes;
-        private boolean hasMore;
-
-        Collector(RangeOptions options, long bytesMax) {
-            this.options = options;
-            this.bytesMax = bytesMax;
-        }
-
-        boolean wantsMore() {
-            return options.content() != Content.COUNT && bytes < bytesMax
-                    && (options.limit() <= 0 || keyValues.size() < options.limit());
-        }
-
-        boolean wantsValues() {
-            return options.content() == Content.KEYS_AND_VALUES;
-        }
-
-        /** Records whether the range has more keys than were collected. */
-        void leave(boolean isThere) {
-            hasMore = isThere;
-        }
-
-        void add(KeyValue keyValue) {
-            if (!wantsMore()) {
-                hasMore = true;
-                return;
-            }
-            KeyValue kept = options.content() == Content.KEYS ? keyValue.keyOnly() : keyValue;
-            bytes += kept.encodedBytes();
-            keyValues.add(kept);
-        }
-
-        RangePage page() {
-            return new RangePage(keyValues, hasMore);
-        }
     }
 }

@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
  * opened. Belongs to the apply loop.
  */
 final class ReplacedBytes {
-    /**
-     * Marks the size as unknown, because a transaction deleted keys without reading their values.
-     */
+    /** Marks the size as unknown: the changes were imported. */
     static final long UNKNOWN = -1;
     /** A span takes no further transaction once it has this many changes. */
     static final int SPAN_CHANGES = 256;
@@ -49,7 +47,7 @@ final class ReplacedBytes {
     }
 
     /** The sum of two sizes; {@link #UNKNOWN} if either is unknown. */
-    static long sum(long bytes, long moreBytes) {
+    private static long sum(long bytes, long moreBytes) {
         return bytes == UNKNOWN || moreBytes == UNKNOWN ? UNKNOWN : bytes + moreBytes;
     }
 

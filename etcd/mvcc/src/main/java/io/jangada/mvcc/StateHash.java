@@ -4,7 +4,6 @@ package io.jangada.mvcc;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
-import java.util.zip.CRC32C;
 
 /**
  * A hash of everything that must be equal on all members after the same entry: the history as in
@@ -18,27 +17,38 @@ final class StateHash {
 
     /** The hash of the history in the upper 32 bits, and the hash of the rest in the lower 32. */
     static long of(Reads reads) {
-        CRC32C crc = new CRC32C();
+        Checksum crc = new Checksum();
         try (Cursor rows = reads.reader().cursor(Table.CURRENT, ByteString.EMPTY,
                 ByteString.EMPTY)) {
             for (; rows.isValid(); rows.next()) {
-                Version version = reads.version(rows.value());
-                if (version.isPut()) {
-                    crc.update(rows.key().asReadOnlyByteBuffer());
-                    crc.update(version.content().asReadOnlyByteBuffer());
+                ByteString row = rows.value();
+                if (Version.isPut(row)) {
+                    crc.add(rows.key());
+                    addKeyValue(reads, row, crc);
                 }
             }
         }
         addRows(reads, Table.LEASE, crc);
         addRows(reads, Table.LEASE_KEYS, crc);
-        return HistoryHash.of(reads, 0).hash() << Integer.SIZE | crc.getValue();
+        return HistoryHash.of(reads, 0).hash() << Integer.SIZE | crc.value();
     }
 
-    private static void addRows(Reads reads, Table table, CRC32C crc) {
+    /* The order of keys is random in HISTORY. A short row has its key-value's CRC, and the hash of the history covers the stored value. */
+    private static void addKeyValue(Reads reads, ByteString row, Checksum crc) {
+        Version put = Version.decode(row);
+        if (put.isInHistory()) {
+            Version.keyValueCrc(row).ifPresentOrElse(stated -> crc.addUnread(stated, put.keyValueBytes()),
+                    () -> crc.add(Lookback.version(reads.reader(), put.link().id()).content()));
+        } else {
+            crc.add(put.content());
+        }
+    }
+
+    private static void addRows(Reads reads, Table table, Checksum crc) {
         try (Cursor rows = reads.reader().cursor(table, ByteString.EMPTY, ByteString.EMPTY)) {
             for (; rows.isValid(); rows.next()) {
-                crc.update(rows.key().asReadOnlyByteBuffer());
-                crc.update(rows.value().asReadOnlyByteBuffer());
+                crc.add(rows.key());
+                crc.add(rows.value());
             }
         }
     }

@@ -28,9 +28,9 @@ record Usage(long historyBytes, long leases) {
         return CHANGE_OVERHEAD_BYTES + rowBytes - Version.linkBytes(link);
     }
 
-    /** The space for a put of {@code keyValue}. */
-    static int changeBytes(KeyValue keyValue) {
-        return CHANGE_OVERHEAD_BYTES + keyValue.encodedBytes();
+    /** The space for {@code put}. */
+    static int changeBytes(Present put) {
+        return CHANGE_OVERHEAD_BYTES + put.wholeBytes();
     }
 
     /** The space of the whole database. */

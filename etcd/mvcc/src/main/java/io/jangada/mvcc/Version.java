@@ -8,6 +8,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.zip.CRC32C;
 
 /**
  * The content of a row in HISTORY or CURRENT: a change's key-value and its link. Immutable.
@@ -19,19 +21,18 @@ import java.util.Optional;
  *
  * <p>If a put's row in HISTORY is long, its row in CURRENT does not repeat the key-value. Instead,
  * it has a zero byte (no key-value begins with one), the length of the key-value (4 bytes), and its
- * create revision, version and lease as varints. Rows of earlier program versions lack these
- * varints.
+ * create revision, version and lease as varints. The last 4 bytes are the key-value's CRC-32C, XOR
+ * that of all the row's other bytes. Rows of earlier program versions end after the length or the
+ * varints, and those versions ignore the rest. Readers accept either form for a value of any size.
  *
  * @param link the change and the previous one
  * @param content the key-value's encoding, or the short form that replaces a large one in CURRENT
  */
 record Version(Link link, ByteString content) {
     /** The size of the longest header, which has five varints. */
-    private static final int LINK_BYTES_MAX = 50;
-    /** The number of bytes that {@link #link} and {@link #keyValueBytes} need. */
-    static final int HEAD_BYTES_MAX = LINK_BYTES_MAX + 1 + Integer.BYTES;
+    static final int HEAD_BYTES_MAX = 50;
     /** The maximum size of a put's row that is stored in full in both HISTORY and CURRENT. */
-    static final int REPEATED_BYTES_MAX = 16 << 10;
+    static final int REPEATED_BYTES_MAX = 512;
     private static final byte IN_HISTORY = 0;
     /** The size of the zero and the length, which replace a long key-value. */
     private static final int LENGTH_BYTES = 1 + Integer.BYTES;
@@ -63,7 +64,7 @@ record Version(Link link, ByteString content) {
         byte[] current = new byte[linkBytes + LENGTH_BYTES
                 + CodedOutputStream.computeUInt64SizeNoTag(keyValue.createRevision())
                 + CodedOutputStream.computeUInt64SizeNoTag(keyValue.version())
-                + CodedOutputStream.computeUInt64SizeNoTag(keyValue.lease())];
+                + CodedOutputStream.computeUInt64SizeNoTag(keyValue.lease()) + Integer.BYTES];
         row.substring(0, linkBytes).copyTo(current, 0);
         ByteBuffer.wrap(current).put(linkBytes, IN_HISTORY).putInt(linkBytes + 1,
                 row.size() - linkBytes);
@@ -74,11 +75,39 @@ record Version(Link link, ByteString content) {
             out.writeUInt64NoTag(keyValue.createRevision());
             out.writeUInt64NoTag(keyValue.version());
             out.writeUInt64NoTag(keyValue.lease());
+            out.writeFixed32NoTag(crc(row.substring(linkBytes).asReadOnlyByteBuffer())
+                    ^ crc(ByteBuffer.wrap(current, 0, current.length - Integer.BYTES)));
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
             throw new IllegalStateException("encoding into an array of the right size", impossible);
         }
         return UnsafeByteOperations.unsafeWrap(current);
+    }
+
+    /**
+     * The CRC-32C of the key-value that a short {@code row} of CURRENT stands for; empty if the row does not have it. Damage to the row's
+     * link or numbers changes the result, so the comparison of members finds it.
+     */
+    static OptionalInt keyValueCrc(ByteString row) {
+        CodedInputStream in = row.newCodedInput();
+        try {
+            var ignored = readLink(in);
+            in.skipRawBytes(LENGTH_BYTES);
+            for (int numbers = 0; numbers < 3 && !in.isAtEnd(); numbers++) {
+                in.readRawVarint64();
+            }
+            return in.isAtEnd()
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(crc(row.substring(0, in.getTotalBytesRead()).asReadOnlyByteBuffer()) ^ in.readFixed32());
+        } catch (IOException | IllegalArgumentException malformed) {
+            throw new CorruptStoreException("version of " + row.size() + " bytes", malformed);
+        }
+    }
+
+    private static int crc(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
     }
 
     /** The size of the encoded {@code link}. The key-value follows it in the row. */
@@ -162,27 +191,18 @@ record Version(Link link, ByteString content) {
     }
 
     /**
-     * The size of the key-value that belongs to a row of CURRENT.
+     * The size of the encoded key-value, wherever it is stored.
      *
-     * @param link the row's {@link #link}
-     * @param head the first bytes of the row, as for {@link #link}
-     * @param rowBytes the size of the row
      * @throws CorruptStoreException if the row has no key-value and no valid length
      */
-    static int keyValueBytes(Link link, ByteString head, int rowBytes) {
-        int linkBytes = linkBytes(link);
-        if (!isInHistory(head.substring(linkBytes))) {
-            return rowBytes - linkBytes;
+    int keyValueBytes() {
+        if (!isInHistory()) {
+            return content.size();
         }
-        ByteString length = head.substring(linkBytes + 1);
-        if (length.size() < Integer.BYTES) {
-            throw new CorruptStoreException("version of " + rowBytes + " bytes");
+        if (content.size() < LENGTH_BYTES) {
+            throw new CorruptStoreException("version of " + content.size() + " bytes");
         }
-        return length.asReadOnlyByteBuffer().getInt();
-    }
-
-    private static boolean isInHistory(ByteString content) {
-        return !content.isEmpty() && content.byteAt(0) == IN_HISTORY;
+        return content.substring(1).asReadOnlyByteBuffer().getInt();
     }
 
     private static Link readLink(CodedInputStream in) throws IOException {
@@ -210,7 +230,7 @@ record Version(Link link, ByteString content) {
 
     /** Whether the key-value is only in HISTORY. */
     boolean isInHistory() {
-        return isInHistory(content);
+        return !content.isEmpty() && content.byteAt(0) == IN_HISTORY;
     }
 
     /**

@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <li>Every other watcher reads whole revisions from history until it is synced. Watchers that need
  *     the same part share one read ({@code UnsyncedWatches}). History may be ahead of the mailbox; the hub then skips the
  *     mailbox's events before the watcher's next revision.
- * <li>If the mailbox is full, or a transaction was too large to keep the previous key-values, the
- * hub drops the mailbox's content and only notes a gap. All watchers then read the gap from
- * history.
+ * <li>If the mailbox is full, the hub drops its content and only notes a gap. All watchers then read the gap from history. The hub does
+ * the same with the remaining revisions if their previous key-values are too large to hold at once.
  * <li>If a watcher declines a batch, it goes back to the start of that batch, and later reads it
  * from history.
  * <li>If one task has too many events to offer, the heaviest watchers read theirs from history in later tasks.
@@ -198,18 +197,15 @@ public final class WatchHub implements CommitListener {
     private void post(List<RevisionEvents> changes, long atRevision) {
         int events = 0;
         long bytes = 0;
-        boolean isWhole = true;
         for (RevisionEvents change : changes) {
             events += change.events().size();
             for (Event event : change.events()) {
                 bytes += event.bytes();
-                isWhole &= event.previousChange().isEmpty();
             }
         }
-        List<RevisionEvents> kept = isWhole ? changes : List.of();
         while (true) {
             Pending before = mailbox.get();
-            Pending after = joined(before, kept, atRevision, events, bytes);
+            Pending after = joined(before, changes, atRevision, events, bytes);
             if (mailbox.compareAndSet(before, after)) {
                 if (before == null && isWatched) {
                     loop.execute(this::told);
@@ -252,13 +248,30 @@ public final class WatchHub implements CommitListener {
         for (Pending commit = newest; commit != null; commit = commit.earlier) {
             newestFirst.add(commit);
         }
-        List<Event> events = new ArrayList<>(newest.events);
-        for (Pending commit : newestFirst.reversed()) {
-            commit.changes.forEach(change -> events.addAll(change.events()));
+        List<RevisionEvents> changes = new ArrayList<>();
+        newestFirst.reversed().forEach(commit -> changes.addAll(commit.changes));
+        try {
+            FanOut fanOut = gatherNew(changes, newest);
+            revision = fanOut.revision();
+            offer(fanOut, syncedIndex);
+        } finally { // A read that fails must not lose the events.
+            if (revision < newest.revision) {
+                skipTo(newest.revision);
+            }
         }
-        revision = newest.revision;
-        offer(new FanOut(events, revision, limits.batchBytesMax()), syncedIndex);
         publish();
+    }
+
+    private FanOut gatherNew(List<RevisionEvents> changes, Pending newest) {
+        if (syncedIndex.wantsPrevious()) {
+            try (ReadView view = store.view()) {
+                return gather(changes, newest.revision, new PreviousValues(syncedIndex, view, limits.previousBytesMax()),
+                        limits.pendingBytesMax() - newest.bytes);
+            }
+        }
+        List<Event> events = new ArrayList<>(newest.events);
+        changes.forEach(change -> events.addAll(change.events()));
+        return new FanOut(events, newest.revision, limits.batchBytesMax());
     }
 
     private void offer(FanOut fanOut, WatchIndex index) {
@@ -319,8 +332,11 @@ public final class WatchHub implements CommitListener {
     private void catchUp(Watch first, ReadView view) {
         HistorySlice slice = history.at(first.nextRevision(), view);
         Set<Watch> group = unsynced.sharing(first, slice.nextRevision(), limits.watchersPerStep());
-        FanOut fanOut = gather(slice, first.nextRevision(),
-                new PreviousValues(group, view, limits.previousBytesMax()));
+        WatchIndex withPrevious = new WatchIndex();
+        group.stream().filter(watch -> watch.request().withPrevious()).forEach(withPrevious::add);
+        List<RevisionEvents> changes = slice.changes().stream().dropWhile(change -> change.revision() < first.nextRevision()).toList();
+        FanOut fanOut = gather(changes, slice.nextRevision() - 1,
+                new PreviousValues(withPrevious, view, limits.previousBytesMax()), limits.history().bytesMax());
         group.removeIf(watch -> !watch.equals(first) && watch.nextRevision() > fanOut.revision());
         WatchIndex index = new WatchIndex();
         group.forEach(index::add);
@@ -333,18 +349,16 @@ public final class WatchHub implements CommitListener {
         }
     }
 
-    /** Gathers the events of {@code slice}. It may stop early, because even a short slice can have large previous key-values. */
-    private FanOut gather(HistorySlice slice, long fromRevision, PreviousValues previous) {
+    /** Gathers the events up to {@code lastRevision}. It stops early once it has read {@code bytesMax}: previous values may be large. */
+    private FanOut gather(List<RevisionEvents> changes, long lastRevision, PreviousValues previous, long bytesMax) {
         List<Event> events = new ArrayList<>();
-        for (RevisionEvents change : slice.changes()) {
-            if (previous.bytes() >= limits.history().bytesMax()) {
+        for (RevisionEvents change : changes) {
+            if (previous.bytes() >= bytesMax) {
                 return new FanOut(events, change.revision() - 1, limits.batchBytesMax());
             }
-            if (change.revision() >= fromRevision) {
-                previous.complete(change, events);
-            }
+            previous.complete(change, events);
         }
-        return new FanOut(events, slice.nextRevision() - 1, limits.batchBytesMax());
+        return new FanOut(events, lastRevision, limits.batchBytesMax());
     }
 
     private void moveTo(Watch watch, long nextRevision) {

@@ -22,14 +22,22 @@ final class WatchIndex {
     private final Map<ByteString, Group> singles = new HashMap<>();
     private final SplittableRandom priorities = new SplittableRandom(1);
     private @Nullable Node root;
+    private int withPreviousCount;
 
     /** The watchers of one key or range. Only the index changes the set. */
     static final class Group {
         final KeyRange range;
         final Set<Watch> watches = new LinkedHashSet<>(2);
+        private int withPreviousCount;
 
         private Group(KeyRange range) {
             this.range = range;
+        }
+
+        /** Whether a watcher wants {@code event} with the previous key-value. */
+        boolean wantsPrevious(Event event) {
+            return withPreviousCount > 0
+                    && watches.stream().anyMatch(watch -> watch.request().withPrevious() && watch.wants(event));
         }
     }
 
@@ -64,30 +72,48 @@ final class WatchIndex {
     void add(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            singles.computeIfAbsent(range.key(), ignored -> new Group(range)).watches.add(watch);
+            join(singles.computeIfAbsent(range.key(), ignored -> new Group(range)), watch);
         } else if (!range.isEmpty()) {
             Node node = find(range);
             if (node == null) {
                 node = new Node(range, priorities.nextInt());
                 root = inserted(root, node);
             }
-            node.group.watches.add(watch);
+            join(node.group, watch);
         }
     }
 
     void remove(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            singles.computeIfPresent(range.key(), (ignored, group) -> {
-                group.watches.remove(watch);
-                return group.watches.isEmpty() ? null : group;
-            });
+            singles.computeIfPresent(range.key(), (ignored, group) -> leave(group, watch) ? null : group);
             return;
         }
         Node node = find(range);
-        if (node != null && node.group.watches.remove(watch) && node.group.watches.isEmpty()) {
+        if (node != null && leave(node.group, watch)) {
             root = removed(root, node);
         }
+    }
+
+    private void join(Group group, Watch watch) {
+        if (group.watches.add(watch) && watch.request().withPrevious()) {
+            group.withPreviousCount++;
+            withPreviousCount++;
+        }
+    }
+
+    /** Returns whether the group is empty now. */
+    private boolean leave(Group group, Watch watch) {
+        if (group.watches.remove(watch) && watch.request().withPrevious()) {
+            group.withPreviousCount--;
+            withPreviousCount--;
+        }
+        return group.watches.isEmpty();
+    }
+
+    /** Whether any watcher has asked for previous key-values. */
+    boolean wantsPrevious() {
+        return withPreviousCount > 0;
     }
 
     void forEach(ByteString key, Consumer<Group> action) {

@@ -3,7 +3,6 @@ package io.jangada.mvcc;
 
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.RangeOptions.Content;
-import io.jangada.mvcc.Reads.Present;
 import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.Overlay;
@@ -104,29 +103,45 @@ public final class WriteTxn {
      * @throws IllegalArgumentException if the key is empty
      */
     public Optional<KeyValue> put(ByteString key, ByteString value, long leaseId) {
+        return Optional.ofNullable(write(key, value, leaseId, Content.KEYS_AND_VALUES)).map(Present::keyValue);
+    }
+
+    /**
+     * Like {@link #put}, but cheaper: it does not read a long previous value. Watchers that ask for that value still get it, but the event
+     * that a {@link CommitListener} gets may lack it.
+     *
+     * @throws LeaseNotFoundException if there is no such lease
+     * @throws IllegalArgumentException if the key is empty
+     */
+    public void set(ByteString key, ByteString value, long leaseId) {
+        var ignored = write(key, value, leaseId, Content.KEYS);
+    }
+
+    /** Returns the previous put with at least {@code wanted}; null if the key is new. */
+    private @Nullable Present write(ByteString key, ByteString value, long leaseId, Content wanted) {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("empty key");
         }
         if (leaseId != 0) {
             requireLease(leaseId);
         }
-        Optional<Version> latest = reads().current(key);
-        Optional<KeyValue> previous = latest.filter(Version::isPut).map(Version::keyValue);
-        KeyValue before = previous.orElse(null);
+        Version latest = reads().currentRow(key).orElse(null);
+        Present previous = latest != null && latest.isPut() ? Present.of(key, latest, reader) : null;
+        if (previous != null && wanted == Content.KEYS_AND_VALUES) {
+            previous = previous.whole(reader);
+        }
+        KeyValue before = previous == null ? null : previous.keyValue();
         long main = beginRevision + 1;
         KeyValue after = before == null
                 ? new KeyValue(key, main, main, 1, value, leaseId)
                 : new KeyValue(key, before.createRevision(), main, before.version() + 1, value,
                         leaseId);
         ChangeId change = new ChangeId(main, events.size(), EventType.PUT);
-        record(latest.map(version -> version.link().next(change, compactRevision))
-                .orElseGet(() -> Link.first(change)),
-                new Event(EventType.PUT, after, beforeRevision(latest.map(Version::link), key,
-                        before)),
-                changes);
+        Link link = latest == null ? Link.first(change) : latest.link().next(change, compactRevision);
+        record(link, event(link, after, previous), changes);
         attach(key, before == null ? 0 : before.lease(), leaseId, changes);
-        if (before != null) {
-            replace(Usage.changeBytes(before));
+        if (previous != null) {
+            replacedBytes += Usage.changeBytes(previous);
         }
         return previous;
     }
@@ -318,8 +333,8 @@ public final class WriteTxn {
     /** Adds a change of another store to the batch, and ends this transaction: see {@link ApplyBatch#importChange}. */
     void commitImported(ChangeId id, KeyValue changed) {
         ByteString key = changed.key();
-        Optional<Version> latest = reads().current(key);
-        Optional<KeyValue> before = latest.filter(Version::isPut).map(Version::keyValue);
+        Optional<Version> latest = reads().currentRow(key);
+        Optional<KeyValue> before = latest.filter(Version::isPut).map(put -> Present.of(key, put, reader).keyValue());
         record(latest.map(version -> version.link().next(id, compactRevision))
                 .orElseGet(() -> Link.first(id)),
                 new Event(id.type(), changed, ChangeId.NONE), changes);
@@ -337,32 +352,31 @@ public final class WriteTxn {
     }
 
     private void delete(Present present, Batch into) {
-        Link latest = present.link();
         KeyValue before = present.keyValue();
-        // Beyond this limit, the value may not have been read.
-        replace(eventBytes < EVENT_BYTES_MAX ? Usage.changeBytes(before) : ReplacedBytes.UNKNOWN);
-        ByteString key = before.key();
         long main = beginRevision + 1;
-        record(latest.next(new ChangeId(main, events.size(), EventType.DELETE), compactRevision),
-                new Event(EventType.DELETE, KeyValue.deleted(key, main),
-                        beforeRevision(Optional.of(latest), key, before)),
-                into);
-        attach(key, before.lease(), 0, into);
-    }
-
-    private void replace(long bytes) {
-        replacedBytes = ReplacedBytes.sum(replacedBytes, bytes);
+        Link link = present.link().next(new ChangeId(main, events.size(), EventType.DELETE), compactRevision);
+        record(link, event(link, KeyValue.deleted(before.key(), main), present), into);
+        attach(before.key(), before.lease(), 0, into);
+        replacedBytes += Usage.changeBytes(present);
     }
 
     /*
-     * If a key changes twice, both events have the key-value from before this revision, as in
-     * history.
+     * The event has the previous key-value if that is at hand, and otherwise its position. If a key changes twice, both events have the
+     * key-value from before this revision, as in history.
      */
-    private @Nullable KeyValue beforeRevision(Optional<Link> latest, ByteString key,
-            @Nullable KeyValue before) {
-        if (latest.isEmpty() || latest.get().id().main() <= beginRevision) {
-            return before;
+    private Event event(Link link, KeyValue after, @Nullable Present before) {
+        EventType type = link.id().type();
+        Event earlier = link.previous().main() > beginRevision ? firstEvents().get(after.key()) : null;
+        if (earlier != null && earlier.previousChange().isEmpty()) {
+            return new Event(type, after, earlier.previous().orElse(null));
         }
+        if (earlier == null && (before == null || before.isWhole())) {
+            return new Event(type, after, before == null ? null : before.keyValue());
+        }
+        return new Event(type, after, link.previous());
+    }
+
+    private Map<ByteString, Event> firstEvents() {
         Map<ByteString, Event> first = firstEvents;
         if (first == null) {
             first = new HashMap<>();
@@ -371,8 +385,7 @@ public final class WriteTxn {
             }
             firstEvents = first;
         }
-        Event earlier = first.get(key);
-        return earlier == null ? before : earlier.previous().orElse(null);
+        return first;
     }
 
     private void record(Link link, Event event, Batch into) {

@@ -180,7 +180,7 @@ public abstract class ChainContract {
             try (ReadView view = store.view()) {
                 view.hashKv(101);
             }
-            assertThat(counting.gets).isBetween(100L, 100L * (Link.MILESTONE_CHANGES + 2));
+            assertThat(counting.gets).isLessThanOrEqualTo(Link.MILESTONE_CHANGES + 2);
         }
     }
 

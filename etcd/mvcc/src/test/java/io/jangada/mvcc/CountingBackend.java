@@ -15,6 +15,9 @@ import java.util.Optional;
  */
 final class CountingBackend implements Backend {
     long gets;
+    long historyGets;
+    /** Whether point reads find no row in HISTORY. */
+    boolean hidesHistory;
     /** The number of rows visited in CURRENT. */
     long rows;
     /** The number of rows visited in HISTORY. */
@@ -35,7 +38,8 @@ final class CountingBackend implements Backend {
             @Override
             public Optional<ByteString> get(Table table, ByteString key) {
                 gets++;
-                return snapshot.get(table, key);
+                historyGets += table == Table.HISTORY ? 1 : 0;
+                return hidesHistory && table == Table.HISTORY ? Optional.empty() : snapshot.get(table, key);
             }
 
             @Override

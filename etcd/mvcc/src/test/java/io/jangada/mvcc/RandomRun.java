@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.RangeOptions.Content;
+import io.jangada.mvcc.backend.BackendSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -122,7 +123,7 @@ final class RandomRun {
                 ? 0
                 : model.leases.firstKey();
         model.put(key, value, lease, main);
-        txn.put(key, value, lease);
+        txn.set(key, value, lease);
         twin.put(key, value, lease);
     }
 
@@ -138,7 +139,7 @@ final class RandomRun {
                 assertThat(view.range(range, options)).as("seed %d", seed)
                         .isEqualTo(model.range(range, options, model.revision));
                 assertThat(view.hashKv(options.revision())).as("seed %d", seed)
-                        .isEqualTo(other.hashKv(options.revision()));
+                        .isEqualTo(other.hashKv(options.revision())).isEqualTo(hashByLookUps(options.revision(), i));
             }
             assertThat(view.leases()).isEqualTo(List.copyOf(model.leases.values()));
             for (long lease : model.leases.keySet()) {
@@ -151,6 +152,14 @@ final class RandomRun {
             assertThat(slice.changes().stream().flatMap(c -> c.events().stream())
                     .map(e -> new Model.Step(e.type(), e.keyValue())).toList())
                     .as("seed %d", seed).isEqualTo(model.slice(KeyRange.ALL, from));
+        }
+    }
+
+    /** With room for few replaced puts or none, the hash looks up the key of each other compacted put. */
+    private KvHash hashByLookUps(long revision, int replacedCountMax) {
+        try (BackendSnapshot rows = store.backendSnapshot()) {
+            Reads state = new Reads(rows, model.revision, model.compactRevision, KeyCounts.UNKNOWN);
+            return HistoryHash.of(state, state.resolved(revision), model.compactRevision, replacedCountMax);
         }
     }
 
@@ -173,12 +182,14 @@ final class RandomRun {
         };
     }
 
-    /** One value in sixteen is so large that the store keeps it only in HISTORY. */
+    /** Some rows are just below or above the limit for CURRENT. Others are on either side of the backend's blocks and buffers. */
     private ByteString value() {
-        ByteString number = Rows.number(random.nextLong());
-        return random.nextInt(16) == 0
-                ? number.concat(ByteString.copyFrom(new byte[Version.REPEATED_BYTES_MAX]))
-                : number;
+        int bytes = switch (random.nextInt(16)) {
+            case 0 -> random.nextInt(24 << 10);
+            case 1, 2, 3, 4, 5 -> Version.REPEATED_BYTES_MAX - random.nextInt(60);
+            default -> 0;
+        };
+        return Rows.number(random.nextLong()).concat(ByteString.copyFrom(new byte[bytes]));
     }
 
     private ByteString key() {

@@ -74,23 +74,27 @@ final class VersionTest {
     @Test
     void aLongKeyValueStaysInHistory() {
         Link link = new Link(put(300, 1), 2, put(2, 0));
-        ByteString value = ByteString.copyFrom(new byte[Version.REPEATED_BYTES_MAX]);
+        ByteString value = ByteString.copyFrom(new byte[16 << 10]);
         KeyValue keyValue = new KeyValue(KEY, 2, 300, 4, value, 7);
         ByteString row = Version.current(link, keyValue, Version.encode(link, keyValue));
-        assertThat(hex(row)).isEqualTo(HEADER + "00" + "00004010" + "02" + "04" + "07");
+        String withoutCrc = HEADER + "00" + "00004010" + "02" + "04" + "07";
+        int crc = ChecksumTest.crc(keyValue.encode());
+        assertThat(hex(row)).isEqualTo(withoutCrc + "%08x".formatted(Integer.reverseBytes(crc ^ ChecksumTest.crc(bytes(withoutCrc)))));
+        assertThat(Version.keyValueCrc(row)).hasValue(crc);
+        assertThat(Version.keyValueCrc(bytes(withoutCrc))).isEmpty();
         assertThat(Version.decode(row).isInHistory()).isTrue();
         assertThat(Version.decode(row).withoutValue(KEY))
                 .contains(new KeyValue(KEY, 2, 300, 4, ByteString.EMPTY, 7));
         assertThat(Version.link(row)).isEqualTo(link);
-        assertThat(Version.keyValueBytes(link, row, row.size()))
+        assertThat(Version.decode(row).keyValueBytes())
                 .isEqualTo(keyValue.encodedBytes());
 
         ByteString whole = bytes(HEADER + CONTENT);
         assertThat(Version.current(link, PUT_AT_300, whole)).isSameAs(whole);
-        assertThat(Version.keyValueBytes(link, whole.substring(0, 10), whole.size()))
+        assertThat(Version.decode(whole).keyValueBytes())
                 .isEqualTo(CONTENT.length() / 2);
-        ByteString cut = row.substring(0, row.size() - 4);
-        assertThatThrownBy(() -> Version.keyValueBytes(link, cut, cut.size()))
+        ByteString cut = row.substring(0, row.size() - 8);
+        assertThatThrownBy(() -> Version.decode(cut).keyValueBytes())
                 .isInstanceOf(CorruptStoreException.class);
     }
 
@@ -100,8 +104,8 @@ final class VersionTest {
         ByteString row = bytes(HEADER + "00" + "0000400e");
         assertThat(Version.decode(row).isInHistory()).isTrue();
         assertThat(Version.decode(row).withoutValue(KEY)).isEmpty();
-        Link link = Version.link(row);
-        assertThat(Version.keyValueBytes(link, row, row.size())).isEqualTo(0x400e);
+        assertThat(Version.keyValueCrc(row)).isEmpty();
+        assertThat(Version.decode(row).keyValueBytes()).isEqualTo(0x400e);
     }
 
     /**

@@ -500,8 +500,11 @@ final class WatchHubTest {
                 } else {
                     ByteString key = key(random);
                     ByteString value = Rows.number(random.nextLong());
+                    if (random.nextInt(8) == 0) { // The hub must read such a previous value itself.
+                        value = value.concat(ByteString.copyFrom(new byte[Version.REPEATED_BYTES_MAX]));
+                    }
                     model.put(key, value, 0, main);
-                    txn.put(key, value, 0);
+                    txn.set(key, value, 0);
                 }
             }
             model.revision += model.steps.size() > before ? 1 : 0;

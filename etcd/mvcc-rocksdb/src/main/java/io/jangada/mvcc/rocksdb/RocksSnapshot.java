@@ -8,7 +8,11 @@ import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.NotInMemoryException;
 import io.jangada.mvcc.backend.Table;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -18,6 +22,9 @@ import org.rocksdb.Status.Code;
 
 /** A snapshot of RocksDB. Thread-safe. The database stays open until the snapshot is closed. */
 final class RocksSnapshot implements BackendSnapshot {
+    /** RocksDB holds the blocks of all these keys at once. */
+    private static final int MULTI_GET_KEYS_MAX = 128;
+
     private final RocksBackend backend;
     private final RocksDB database;
     private final Snapshot snapshot;
@@ -41,14 +48,37 @@ final class RocksSnapshot implements BackendSnapshot {
 
     private Optional<ByteString> get(Table table, ByteString key, ReadOptions how) {
         try {
-            byte[] value = database.get(backend.family(table), how, key.toByteArray());
-            return value == null
-                    ? Optional.empty()
-                    : Optional.of(UnsafeByteOperations.unsafeWrap(value));
+            return row(database.get(backend.family(table), how, key.toByteArray()));
         } catch (RocksDBException failed) {
             if (failed.getStatus() != null && failed.getStatus().getCode() == Code.Incomplete) {
                 throw new NotInMemoryException();
             }
+            throw backend.failure("read of " + table, failed);
+        }
+    }
+
+    private static Optional<ByteString> row(byte @Nullable [] value) {
+        return value == null ? Optional.empty() : Optional.of(UnsafeByteOperations.unsafeWrap(value));
+    }
+
+    @Override
+    public List<Optional<ByteString>> getAll(Table table, List<ByteString> keys) {
+        List<Optional<ByteString>> rows = new ArrayList<>(keys.size());
+        while (rows.size() < keys.size()) {
+            List<ByteString> next = keys.subList(rows.size(), Math.min(keys.size(), rows.size() + MULTI_GET_KEYS_MAX));
+            for (byte[] value : multiGet(table, next)) {
+                // The Java API gives null for an unreadable row too. A single read reports the error.
+                rows.add(value == null ? get(table, keys.get(rows.size())) : row(value));
+            }
+        }
+        return rows;
+    }
+
+    private List<byte[]> multiGet(Table table, List<ByteString> keys) {
+        try {
+            return database.multiGetAsList(readOptions, Collections.nCopies(keys.size(), backend.family(table)),
+                    keys.stream().map(ByteString::toByteArray).toList());
+        } catch (RocksDBException failed) {
             throw backend.failure("read of " + table, failed);
         }
     }

@@ -58,7 +58,10 @@ final class TableOptions {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true);
         ColumnFamilyOptions options = switch (table) {
-            case HISTORY -> appended();
+            case HISTORY -> {
+                blocks.setFilterPolicy(filter);
+                yield appended();
+            }
             // Reads of the index are sequential, so it needs no filter.
             case INDEX -> mergedForDeletions().setCompressionType(CompressionType.LZ4_COMPRESSION);
             case CURRENT, LEASE, LEASE_KEYS, META -> {
@@ -82,16 +85,16 @@ final class TableOptions {
     /*
      * The keys of HISTORY only increase, so its files do not overlap, and move to lower levels
      * unchanged. This requires the same compression on all levels. Reads ask only for existing
-     * rows, so there is no filter.
+     * rows, so the last level needs no filter.
      *
      * During a compaction, a new file has deletion marks for old rows as well as the newest rows.
-     * It overlaps all other files, so its merge is expensive. It can wait, because reads and
-     * watches start after the marks.
+     * It overlaps all other files, so its merge is expensive. It can wait, because watches start after
+     * the marks, and filters keep single reads out of such files.
      */
     private static ColumnFamilyOptions appended() {
         return with("bottommost_file_compaction_delay",
                 Long.toString(HISTORY_REWRITE_DELAY.toSeconds()))
-                .setMaxBytesForLevelBase(HISTORY_LEVEL_BYTES)
+                .setMaxBytesForLevelBase(HISTORY_LEVEL_BYTES).setOptimizeFiltersForHits(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }
 

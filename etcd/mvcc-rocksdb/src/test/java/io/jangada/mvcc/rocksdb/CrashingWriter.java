@@ -16,7 +16,8 @@ final class CrashingWriter {
     static final ByteString APPLIED = ByteString.copyFromUtf8("applied");
     static final int PUTS_PER_BATCH = 4;
     static final RocksLimits SMALL = new RocksLimits(1 << 20, 1 << 20, 64, 2, 1 << 20);
-    private static final int VALUE_BYTES = 1000;
+    /** On both sides of the limits for CURRENT and for the native buffer. Each key gets these sizes in turn. */
+    private static final int[] VALUE_BYTES = {10, 470, 520, 2_048, 100, 1_000, 300, NativeBatch.BUFFER_BYTES, 0};
     private static final int PERSIST_EVERY = 500;
 
     private CrashingWriter() {}
@@ -26,9 +27,8 @@ final class CrashingWriter {
      */
     public static void main(String[] args) {
         MvccStore store = MvccStore.open(RocksBackend.open(Path.of(args[0]), SMALL));
-        Random random = new Random(1);
         for (long n = 1; n > 0; n++) {
-            write(store, n, random);
+            write(store, n);
             if (n % PERSIST_EVERY == 0) {
                 store.persist();
                 System.out.println(n);
@@ -37,13 +37,18 @@ final class CrashingWriter {
         }
     }
 
-    private static void write(MvccStore store, long n, Random random) {
+    /** The value that batch {@code n} gives to the key {@code index}. */
+    static ByteString value(long n, int index) {
+        byte[] value = new byte[VALUE_BYTES[(int) ((n + index) % VALUE_BYTES.length)]];
+        new Random(n).nextBytes(value);
+        return ByteString.copyFrom(value);
+    }
+
+    private static void write(MvccStore store, long n) {
         ApplyBatch batch = store.beginBatch();
         WriteTxn txn = batch.begin();
         for (int i = 0; i < PUTS_PER_BATCH; i++) {
-            byte[] value = new byte[VALUE_BYTES];
-            random.nextBytes(value);
-            txn.put(ByteString.copyFromUtf8("key" + i), ByteString.copyFrom(value), 0);
+            txn.set(ByteString.copyFromUtf8("key" + i), value(n, i), 0);
         }
         txn.commit();
         batch.putMeta(APPLIED, ByteString.copyFromUtf8(Long.toString(n)));

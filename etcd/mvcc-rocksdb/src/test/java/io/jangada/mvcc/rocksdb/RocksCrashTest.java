@@ -49,9 +49,12 @@ final class RocksCrashTest {
             List<KeyValue> latest = view.range(KeyRange.ALL, RangeOptions.LATEST).keyValues();
             assertThat(latest).hasSize(CrashingWriter.PUTS_PER_BATCH)
                     .allMatch(kv -> kv.version() == applied);
-            for (long revision = 2; revision < view.revision(); revision += 97) {
-                assertThat(view.range(KeyRange.ALL, RangeOptions.LATEST.at(revision)).count())
-                        .isEqualTo(CrashingWriter.PUTS_PER_BATCH);
+            for (long n = applied; n > 0; n -= 97) {
+                List<KeyValue> then = view.range(KeyRange.ALL, RangeOptions.LATEST.at(n + 1)).keyValues();
+                assertThat(then).hasSize(CrashingWriter.PUTS_PER_BATCH);
+                for (int i = 0; i < then.size(); i++) {
+                    assertThat(then.get(i).value()).isEqualTo(CrashingWriter.value(n, i));
+                }
             }
         }
     }
@@ -79,6 +82,7 @@ final class RocksCrashTest {
         damage(directory, "value that gets damaged");
         try (RocksBackend backend = RocksBackend.open(directory, RocksLimits.DEFAULT);
                 BackendSnapshot snapshot = backend.snapshot()) {
+            assertThatThrownBy(() -> snapshot.getAll(Table.CURRENT, List.of(key, key))).isInstanceOf(BackendException.class);
             assertThatThrownBy(() -> snapshot.get(Table.CURRENT, key))
                     .isInstanceOf(BackendException.class);
             assertThatThrownBy(() -> snapshot

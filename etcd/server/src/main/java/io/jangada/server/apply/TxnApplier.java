@@ -18,7 +18,6 @@ import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Applies puts, deletions and transactions in one open transaction of the store (etcd: package txn).
@@ -63,14 +62,16 @@ final class TxnApplier {
             lease = put.getIgnoreLease() ? present.lease() : lease;
         }
         allowance.countPut();
-        Optional<KeyValue> previous = txn.put(put.getKey(), value, lease);
-        PutResponse.Builder response = PutResponse.newBuilder()
-                .setHeader(KvMessages.header(txn.revision()));
-        if (put.getPrevKv() && previous.isPresent()) {
-            allowance.take(previous.get());
-            response.setPrevKv(KvMessages.message(previous.get()));
+        PutResponse.Builder response = PutResponse.newBuilder();
+        if (put.getPrevKv()) {
+            txn.put(put.getKey(), value, lease).ifPresent(previous -> {
+                allowance.take(previous);
+                response.setPrevKv(KvMessages.message(previous));
+            });
+        } else {
+            txn.set(put.getKey(), value, lease);
         }
-        return response.build();
+        return response.setHeader(KvMessages.header(txn.revision())).build();
     }
 
     DeleteRangeResponse deleteRange(DeleteRangeRequest delete) {

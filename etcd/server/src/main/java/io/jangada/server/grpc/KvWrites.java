@@ -15,6 +15,9 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
+import io.jangada.mvcc.KeyRange;
+import io.jangada.mvcc.RangeOptions;
+import io.jangada.mvcc.RangeSize;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.NotInMemoryException;
 import io.jangada.server.apply.internal.EntryMemory;
@@ -157,9 +160,8 @@ final class KvWrites {
 
     private WriteCost plusValue(WriteCost cost, ByteString key) {
         try (ReadView view = member.store().viewInMemory()) {
-            return view.get(key)
-                    .map(found -> cost.plus(WriteCost.ofReturned(1, found.encodedBytes())))
-                    .orElse(cost);
+            RangeSize size = view.measure(KeyRange.single(key), RangeOptions.LATEST, Long.MAX_VALUE);
+            return size.count() == 0 ? cost : cost.plus(WriteCost.ofReturned(1, size.bytes()));
         } catch (NotInMemoryException onDisk) {
             return cost; // The size is not worth a reader thread. The transport counts the response when it exists.
         }

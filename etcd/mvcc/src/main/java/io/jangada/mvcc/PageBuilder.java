@@ -1,0 +1,79 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.jangada.mvcc.RangeOptions.Content;
+import io.jangada.mvcc.backend.BackendReader;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/** Collects the keys of a page. Their rows tell the page's size, so it reads the long values last, and all together. Used once. */
+final class PageBuilder {
+    private final RangeOptions options;
+    private final long bytesMax;
+    private final List<Present> found = new ArrayList<>();
+    private long bytes;
+    private boolean hasMore;
+
+    PageBuilder(RangeOptions options, long bytesMax) {
+        this.options = options;
+        this.bytesMax = bytesMax;
+    }
+
+    boolean wantsMore() {
+        return options.content() != Content.COUNT && bytes < bytesMax
+                && (options.limit() <= 0 || found.size() < options.limit());
+    }
+
+    /** Whether the range has more keys than were collected. */
+    boolean hasMore() {
+        return hasMore;
+    }
+
+    /** Notes that the range has a key beyond the page. */
+    void leaveOut() {
+        hasMore = true;
+    }
+
+    void add(Present next) {
+        if (!wantsMore()) {
+            leaveOut();
+            return;
+        }
+        Present kept = options.content() == Content.KEYS ? keyOnly(next) : next;
+        bytes += kept.wholeBytes();
+        found.add(kept);
+    }
+
+    private static Present keyOnly(Present present) {
+        KeyValue key = present.keyValue().keyOnly();
+        return new Present(present.link(), key, key.encodedBytes());
+    }
+
+    /** The size of {@link #page}. Reads nothing. */
+    RangeSize size() {
+        long prefixBytes = 0;
+        for (Present one : found) {
+            prefixBytes += CodedOutputStream.computeUInt32SizeNoTag(one.wholeBytes());
+        }
+        return new RangeSize(found.size(), prefixBytes + bytes,
+                found.isEmpty() ? ByteString.EMPTY : found.getLast().keyValue().key(), hasMore);
+    }
+
+    RangePage page(BackendReader reader) {
+        List<ChangeId> unread = new ArrayList<>();
+        for (Present one : found) {
+            if (!one.isWhole()) {
+                unread.add(one.link().id());
+            }
+        }
+        Iterator<Version> read = (unread.isEmpty() ? List.<Version>of() : Lookback.versions(reader, unread)).iterator();
+        List<KeyValue> keyValues = new ArrayList<>(found.size());
+        for (Present one : found) {
+            keyValues.add(one.isWhole() ? one.keyValue() : read.next().keyValue());
+        }
+        return new RangePage(keyValues, hasMore);
+    }
+}
