@@ -14,8 +14,14 @@ import io.jangada.mvcc.rocksdb.RocksLimits;
 public record Sizes(long memoryBytes, long heapBytes, int processors) {
 
     private static final long MIB = 1 << 20;
-    /** For a member in another program, whose memory the scripts in bin have not measured. */
-    private static final long MEMORY_BYTES_DEFAULT = 2048 * MIB;
+    /** For a member in another program, whose memory the scripts in bin have not measured. It leaves none to spare. */
+    private static final long MEMORY_BYTES_DEFAULT = 1280 * MIB;
+    /** The usual heap, which gets its memory before RocksDB gets more. */
+    private static final long USUAL_HEAP_BYTES = 1024 * MIB;
+    /** The memory for the JVM itself, and for buffers and caches of the usual size. */
+    private static final long NATIVE_BYTES = 256 * MIB;
+    /** One half holds the 10,000 puts between two flushes, with values of 3 KiB. More would seldom fill. */
+    private static final long WRITE_BUFFERS_BYTES_MAX = 64 * MIB;
     /** Each thread that serves clients holds buffers and pages of answers. A small container may see all processors of a large node. */
     private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
     /** The part of the heap that the caches, the log and the program itself take. */
@@ -56,14 +62,23 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
         return Math.max(heapBytes / 32, (heapBytes - FIXED_HEAP_BYTES) / 8);
     }
 
-    /** The memory for RocksDB's writes. It does not grow beyond the usual size, since a restart applies them all again. */
+    /** The memory for RocksDB's writes. */
     public long writeBuffersBytes() {
+        return Math.clamp(spareBytes() / 8, baseBytes(), WRITE_BUFFERS_BYTES_MAX);
+    }
+
+    /** The memory for blocks that RocksDB has read. The other spare memory is for direct buffers and the kernel's page cache. */
+    public long blockCacheBytes() {
+        return Math.max(memoryBytes < NATIVE_BYTES ? 3 * MIB : baseBytes(), spareBytes() / 3);
+    }
+
+    /* The size of RocksDB's cache, and of its buffers, without spare memory. */
+    private long baseBytes() {
         return Math.clamp(memoryBytes / 32, 4 * MIB, RocksLimits.DEFAULT.writeBuffersBytes());
     }
 
-    /** The memory for blocks that RocksDB has read. */
-    public long blockCacheBytes() {
-        return Math.max(memoryBytes < 256 * MIB ? 3 * MIB : writeBuffersBytes(), memoryBytes / 64);
+    private long spareBytes() {
+        return memoryBytes - Math.max(heapBytes, USUAL_HEAP_BYTES) - NATIVE_BYTES;
     }
 
     /** The number of threads that flush and merge RocksDB's files. */

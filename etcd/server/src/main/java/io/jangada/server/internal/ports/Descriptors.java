@@ -19,7 +19,9 @@ public record Descriptors(long max) {
     /** Reserved for the program, the log, the other members, backups, and connections that are refused. */
     private static final int RESERVED = 256;
     private static final int TABLES_MIN = 32;
-    private static final int TABLES_MAX = 512;
+    private static final int TABLES_USUAL = 512;
+    /** A store of 20 GB has about a thousand files, and reads of values use all of them. */
+    private static final int TABLES_MAX = 4_096;
     private static final int METRICS_MAX = 256;
     private static final int CLIENTS_MIN = 16;
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -44,7 +46,7 @@ public record Descriptors(long max) {
 
     /** The number for the database's files. The database opens and closes them as needed. */
     public int forTables() {
-        return Math.clamp(max / 8, TABLES_MIN, TABLES_MAX);
+        return Math.clamp(max / 16, Math.clamp(max / 8, TABLES_MIN, TABLES_USUAL), TABLES_MAX);
     }
 
     /** The number for connections to {@code --listen-metrics-urls}. */

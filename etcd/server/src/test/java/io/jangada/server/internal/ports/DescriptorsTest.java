@@ -14,7 +14,8 @@ class DescriptorsTest {
         assertThat(few.forClients() + few.forTables() + few.forMetrics()).isLessThan(1_024 - 200);
         Descriptors many = new Descriptors(Long.MAX_VALUE);
         assertThat(many.forClients()).isEqualTo(Integer.MAX_VALUE);
-        assertThat(many.forTables()).isEqualTo(512);
+        assertThat(many.forTables()).isEqualTo(4_096);
+        assertThat(new Descriptors(40_000).forClients()).isGreaterThan(32_768);
     }
 
     @Test
