@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Calls the JSON API of one member. Thread-safe. */
 public final class Client {
@@ -17,13 +18,18 @@ public final class Client {
             .compile("\"member_id\":\\s*\"(\\d+)\".*\"leader\":\\s*\"\\1\"", Pattern.DOTALL);
     /** A client that waited longer would measure its own patience. */
     private static final Duration TIMEOUT = Duration.ofMillis(200);
+    /** The first handshake of a new JVM is slow. */
+    private static final Duration TLS_TIMEOUT = Duration.ofSeconds(10);
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final HttpClient http;
+    private final Duration timeout;
     private final String url;
     private final String put;
 
-    Client(String url, int valueBytes) {
+    Client(String url, int valueBytes, @Nullable Certificates tls) {
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        http = (tls == null ? builder : builder.sslContext(tls.client().context())).build();
+        timeout = tls == null ? TIMEOUT : TLS_TIMEOUT;
         this.url = url;
         put = "{\"key\":\"aw==\",\"value\":\""
                 + Base64.getEncoder().encodeToString(new byte[valueBytes]) + "\"}";
@@ -39,7 +45,7 @@ public final class Client {
     }
 
     private Optional<String> call(String path, String body) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT)
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofString(body)).build();
         try {
             return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()))

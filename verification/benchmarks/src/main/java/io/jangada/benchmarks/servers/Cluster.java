@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.servers;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Server processes on loopback, with etcd's default timeouts. Main thread. */
 public final class Cluster implements AutoCloseable {
@@ -25,7 +27,10 @@ public final class Cluster implements AutoCloseable {
     private final int members;
     private final Map<Integer, Process> processes = new TreeMap<>();
     private final List<Relay> relays = new ArrayList<>();
-    private final List<Client> clients;
+    private final int valueBytes;
+    private List<Client> clients = List.of();
+    private @Nullable Certificates tls;
+    private boolean hasHttpPorts;
     private int generation;
 
     /** A cluster that does not run yet. Its members keep their files and logs in {@code home}. */
@@ -34,12 +39,30 @@ public final class Cluster implements AutoCloseable {
         this.program = program;
         this.home = home;
         this.basePort = basePort;
-        clients = IntStream.range(0, members)
-                .mapToObj(member -> new Client(url(clientPort(member)), valueBytes)).toList();
+        this.valueBytes = valueBytes;
+    }
+
+    /** Requires mutual TLS from clients and peers. Call it first. */
+    public void useTls(Certificates certificates) {
+        tls = certificates;
+    }
+
+    /** Moves the JSON API to the relays' ports, so the client ports serve only gRPC. Call it first, and add no relays. */
+    void separateHttp() {
+        hasHttpPorts = true;
+    }
+
+    /** Opens a gRPC connection to a member. Blocks, so do not call it on the loop. */
+    public Connection connect(EventLoop loop, int member) throws InterruptedException {
+        return new Connection(loop, clientPort(member), tls);
     }
 
     /** One client for each member. */
     public List<Client> clients() {
+        if (clients.isEmpty()) {
+            clients = IntStream.range(0, members)
+                    .mapToObj(member -> new Client(httpUrl(member), valueBytes, tls)).toList();
+        }
         return clients;
     }
 
@@ -67,7 +90,7 @@ public final class Cluster implements AutoCloseable {
             }
         }
         long end = System.nanoTime() + PATIENCE.toNanos();
-        for (Client client : clients) {
+        for (Client client : clients()) {
             while (!client.put()) {
                 pauseBefore(end, "a member takes no writes");
             }
@@ -85,12 +108,19 @@ public final class Cluster implements AutoCloseable {
                 "--initial-cluster", IntStream.range(0, members)
                         .mapToObj(one -> "m" + one + "=" + peerUrl(one))
                         .collect(Collectors.joining(","))));
+        if (tls != null) {
+            words.addAll(tls.serverFlags());
+        }
+        if (hasHttpPorts) {
+            words.add("--listen-client-http-urls=" + httpUrl(member));
+        }
         return new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(
                 ProcessBuilder.Redirect.appendTo(home.resolve("m" + member + ".log").toFile()))
                 .start();
     }
 
-    List<ProcessHandle> processes() {
+    /** The processes of the members that were started and not killed. */
+    public List<ProcessHandle> processes() {
         return processes.values().stream().map(Process::toHandle).toList();
     }
 
@@ -107,7 +137,7 @@ public final class Cluster implements AutoCloseable {
     public int leader() throws IOException, InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         int member = 0;
-        while (!clients.get(member).leads()) {
+        while (!clients().get(member).leads()) {
             pauseBefore(end, "there is no leader");
             member = (member + 1) % members;
         }
@@ -146,8 +176,12 @@ public final class Cluster implements AutoCloseable {
         return url(relays.isEmpty() ? peerPort(member) : relays.get(member).port());
     }
 
-    static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    String httpUrl(int member) {
+        return url(hasHttpPorts ? peerPort(member) + 1 : clientPort(member));
+    }
+
+    private String url(int port) {
+        return (tls == null ? "http" : "https") + "://127.0.0.1:" + port;
     }
 
     @Override

@@ -79,7 +79,7 @@ final class Comparison {
 
     private Sample jsonPuts(Cluster cluster, int seconds) throws IOException, InterruptedException {
         Meter meter = new Meter(cluster.processes());
-        return meter.sample(JsonPuts.run(cluster.clientPort(0), seconds, home.resolve("puts")));
+        return meter.sample(JsonPuts.run(cluster.httpUrl(0), seconds, home.resolve("puts")));
     }
 
     private void compareWarm(int members, List<Workload> workloads)

@@ -5,7 +5,9 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -28,19 +30,29 @@ import io.netty.util.collection.IntObjectMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC connection that costs little beside the server: it calls Netty's HTTP/2 codec directly. It has no TLS, retries or client-side
- * deadlines. Belongs to its event loop.
+ * A gRPC connection that costs little beside the server: it calls Netty's HTTP/2 codec directly. It does not retry, and leaves
+ * deadlines to the server. Belongs to its event loop.
  */
-final class Connection extends Http2FrameAdapter {
+public final class Connection extends Http2FrameAdapter {
     /** A flag and the length precede each message. */
     private static final int PREFIX_BYTES = 5;
     private static final int WINDOW_BYTES = 16 << 20;
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
+    private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
+    private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+    /** gRPC allows eight digits in a timeout. */
+    private static final long TIMEOUT_MAX = 99_999_999;
+    private static final int TIMEOUT_JITTER_MICROS = 1_000;
 
     private final Http2ConnectionHandler codec = new Http2ConnectionHandlerBuilder().server(false)
             .frameListener(this)
@@ -49,11 +61,14 @@ final class Connection extends Http2FrameAdapter {
     private final IntObjectMap<Call> calls = new IntObjectHashMap<>();
     private final Map<String, Http2Headers> headersByMethod = new HashMap<>();
     private final ChannelHandlerContext context;
+    private final HttpScheme scheme;
     private boolean isFlushDue;
+    private long deadlineMicros;
+    private @Nullable String firstFailure;
 
     /** Receives the answers of one call, on the event loop. */
-    interface Listener {
-        /** The buffer is valid only during this method. */
+    public interface Listener {
+        /** The buffer is valid only during this method. An exception fails the call. */
         default void message(ByteBuffer encoded) throws IOException {}
 
         void ended(boolean isOk);
@@ -61,15 +76,25 @@ final class Connection extends Http2FrameAdapter {
 
     private record Call(Listener listener, ByteBuf unread) {}
 
-    /** Connects to {@code port} on loopback. Blocks, so do not call it on the loop. */
-    Connection(EventLoop loop, int port) throws InterruptedException {
+    /** Connects to {@code port} on loopback, with TLS unless {@code tls} is null. Blocks, so do not call it on the loop. */
+    public Connection(EventLoop loop, int port, @Nullable Certificates tls) throws InterruptedException {
+        scheme = tls == null ? HttpScheme.HTTP : HttpScheme.HTTPS;
         codec.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 end(stream.id(), false);
             }
         });
-        context = new Bootstrap().group(loop).channel(EpollSocketChannel.class).handler(codec)
+        ChannelInitializer<Channel> handlers = new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                if (tls != null) {
+                    channel.pipeline().addLast(tls.client().newHandler(channel.alloc(), "localhost", port));
+                }
+                channel.pipeline().addLast(codec);
+            }
+        };
+        context = new Bootstrap().group(loop).channel(EpollSocketChannel.class).handler(handlers)
                 .connect(InetAddress.getLoopbackAddress(), port).sync().channel().pipeline()
                 .context(codec);
         loop.submit(() -> {
@@ -79,8 +104,18 @@ final class Connection extends Http2FrameAdapter {
         }).sync();
     }
 
-    /** Begins a call with one request. The call of a streaming method lasts until the connection is closed. */
-    <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request, Listener listener) {
+    /** Sends a deadline with each later unary call. */
+    public void useDeadline(Duration deadline) {
+        deadlineMicros = TimeUnit.MICROSECONDS.convert(deadline);
+    }
+
+    /** The first error status, or the first response that a listener rejected. */
+    public Optional<String> firstFailure() {
+        return Optional.ofNullable(firstFailure);
+    }
+
+    /** Begins a call with one request. The call of a streaming method lasts until it is cancelled or the connection closes. */
+    public <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request, Listener listener) {
         if (!context.channel().isActive()) {
             context.executor().execute(() -> listener.ended(false));
             return;
@@ -91,7 +126,7 @@ final class Connection extends Http2FrameAdapter {
         ByteBuf data = context.alloc().buffer(PREFIX_BYTES + message.length).writeByte(0)
                 .writeInt(message.length).writeBytes(message);
         var unusedHeaders = codec.encoder().writeHeaders(context, stream,
-                headersByMethod.computeIfAbsent(method.getFullMethodName(), Connection::headers), 0,
+                headers(method, stream), 0,
                 false, context.newPromise());
         var unusedData = codec.encoder().writeData(context, stream, data, 0,
                 method.getType().clientSendsOneMessage(), context.newPromise());
@@ -104,9 +139,20 @@ final class Connection extends Http2FrameAdapter {
         }
     }
 
-    private static Http2Headers headers(String method) {
+    /* A real client sends the time that is left. That differs between calls, so HPACK's table does not have it. */
+    private Http2Headers headers(MethodDescriptor<?, ?> method, int stream) {
+        Http2Headers fixed = headersByMethod.computeIfAbsent(method.getFullMethodName(), this::fixedHeaders);
+        if (deadlineMicros == 0 || method.getType() != MethodDescriptor.MethodType.UNARY) {
+            return fixed;
+        }
+        long micros = deadlineMicros + stream % TIMEOUT_JITTER_MICROS;
+        return new DefaultHttp2Headers(false).add(fixed).set(TIMEOUT,
+                AsciiString.of(micros <= TIMEOUT_MAX ? micros + "u" : micros / 1_000 + "m"));
+    }
+
+    private Http2Headers fixedHeaders(String method) {
         return new DefaultHttp2Headers().method(HttpMethod.POST.asciiName())
-                .scheme(HttpScheme.HTTP.name())
+                .scheme(scheme.name())
                 .authority(AsciiString.of("localhost")).path(AsciiString.of("/" + method))
                 .set(HttpHeaderNames.CONTENT_TYPE, GRPC)
                 .set(HttpHeaderNames.TE, HttpHeaderValues.TRAILERS);
@@ -124,6 +170,7 @@ final class Connection extends Http2FrameAdapter {
                 call.listener.message(unread.readSlice(unread.skipBytes(1).readInt()).nioBuffer());
             }
         } catch (IOException malformed) {
+            noteFailure(String.valueOf(malformed.getMessage()));
             throw Http2Exception.streamError(stream, Http2Error.CANCEL, malformed,
                     "malformed answer");
         }
@@ -135,7 +182,17 @@ final class Connection extends Http2FrameAdapter {
             int dependency, short weight,
             boolean isExclusive, int padding, boolean isLast) {
         if (isLast) {
-            end(stream, headers.getInt(STATUS, -1) == 0);
+            int status = headers.getInt(STATUS, -1);
+            if (status != 0) {
+                noteFailure("gRPC status " + status + ": " + headers.get(MESSAGE));
+            }
+            end(stream, status == 0);
+        }
+    }
+
+    private void noteFailure(String failure) {
+        if (firstFailure == null) {
+            firstFailure = failure;
         }
     }
 
@@ -147,8 +204,16 @@ final class Connection extends Http2FrameAdapter {
         }
     }
 
+    /** Cancels the open calls, and keeps the connection. */
+    void cancelCalls() {
+        for (int stream : List.copyOf(calls.keySet())) {
+            var unused = codec.resetStream(context, stream, Http2Error.CANCEL.code(), context.newPromise());
+        }
+        context.channel().flush();
+    }
+
     /** Ends the open calls. Blocks, so do not call it on the loop. */
-    void close() {
+    public void close() {
         context.close().awaitUninterruptibly();
     }
 }

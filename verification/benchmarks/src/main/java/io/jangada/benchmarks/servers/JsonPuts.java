@@ -13,11 +13,11 @@ final class JsonPuts {
     private JsonPuts() {}
 
     /** Puts one value after the other, on one connection. Overwrites {@code scratch}. */
-    static Tally run(int port, int seconds, Path scratch) throws IOException, InterruptedException {
+    static Tally run(String url, int seconds, Path scratch) throws IOException, InterruptedException {
         Process curl = new ProcessBuilder("curl", "--silent", "--noproxy", "*", "--data",
                 "{\"key\":\"YQ==\",\"value\":\"Yg==\"}",
                 "--write-out", "%{stderr}%{http_code} %{time_total}\n",
-                Cluster.url(port) + "/v3/kv/put?[1-100000000]")
+                url + "/v3/kv/put?[1-100000000]")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(scratch.toFile())
                 .start();
         try {

@@ -42,7 +42,7 @@ final class Load implements AutoCloseable {
         this.loop = loop;
         this.traffic = traffic;
         for (int i = 0; i < CONNECTIONS_PER_PORT * ports.size(); i++) {
-            connections.add(new Connection(loop, ports.get(i % ports.size())));
+            connections.add(new Connection(loop, ports.get(i % ports.size()), null));
         }
     }
 
