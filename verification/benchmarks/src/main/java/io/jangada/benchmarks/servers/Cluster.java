@@ -124,10 +124,6 @@ public final class Cluster implements AutoCloseable {
         return processes.values().stream().map(Process::toHandle).toList();
     }
 
-    List<Integer> clientPorts() {
-        return IntStream.range(0, members).mapToObj(this::clientPort).toList();
-    }
-
     /** The number of members that have ended by themselves. */
     public long crashed() {
         return processes.values().stream().filter(process -> !process.isAlive()).count();

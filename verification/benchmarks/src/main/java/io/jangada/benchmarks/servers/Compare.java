@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,22 +26,33 @@ import picocli.CommandLine.Spec;
     "Starts a cluster of each server on loopback, gives them the same load in turn, and prints the medians.",
     ""})
 public final class Compare implements Callable<Integer> {
+    private static final String PLAIN_WORKLOADS = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256";
+    private static final String DEPLOYED_WORKLOADS = "put:256,put:500/s,list:9,keys:9,range:256,update:64";
+
+    @Option(names = "--deployed", description = "Measures the main table: mutual TLS, deadlines, and keys and values like those of Kubernetes.")
+    boolean isDeployed;
+    @Option(names = "--keys", description = "The number of keys, with --deployed.")
+    int keys = 50_000;
+    @Option(names = "--values", split = ",", defaultValue = "random,objects", description = "The kinds of values, with --deployed.")
+    List<Values> values = List.of();
+    @Option(names = "--separate-http", description = "Gives all servers --listen-client-http-urls, so their client ports serve only gRPC.")
+    boolean isHttpSeparate;
     @Option(names = "--runs", description = "Runs of each workload, with the servers in turn.")
     int runs = 3;
-    @Option(names = "--seconds", description = "The length of a run.")
-    int seconds = 5;
-    @Option(names = "--warm-up", description = "The least seconds of load before the runs of a workload.")
-    int warmUpSeconds = 3;
-    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds.")
+    @Option(names = "--seconds", description = "The length of a run. Default: 5, or 3 with --deployed.")
+    private @Nullable Integer seconds;
+    @Option(names = "--warm-up", description = "The least seconds of load before the runs of a workload. Default: 3, or 2 with --deployed.")
+    private @Nullable Integer warmUpSeconds;
+    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds. With --deployed, all workloads share them.")
     int settleSeconds = 90;
     @Option(names = "--members", split = ",", defaultValue = "3", description = "The sizes of the clusters.")
     List<Integer> sizes = List.of();
     @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, jangada, or NAME=PROGRAM for another build of Jangada.")
     List<String> servers = List.of();
-    @Option(names = "--workloads", split = ",", defaultValue = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations.")
-    List<Workload> workloads = List.of();
-    @Option(names = "--value-bytes", description = "The size of a value; not for first and kubernetes.")
-    int valueBytes = 256;
+    @Option(names = "--workloads", split = ",", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: " + PLAIN_WORKLOADS + "; with --deployed: " + DEPLOYED_WORKLOADS)
+    private @Nullable List<Workload> workloads;
+    @Option(names = "--value-bytes", description = "The size of a value; not for first and kubernetes. Default: 256, or 2048 with --deployed.")
+    private @Nullable Integer valueBytes;
     @Option(names = "--target", description = "The members that get the requests: all or leader.")
     Target target = Target.ALL;
     @Option(names = "--dir", defaultValue = "${env:TMPDIR:-/tmp}", description = "Where the data directories are made.")
@@ -55,11 +69,6 @@ public final class Compare implements Callable<Integer> {
     Path jsonFile = Path.of("/dev/null");
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    /** The members that get the requests. */
-    enum Target {
-        ALL, LEADER
-    }
 
     /** Runs the program and ends the process. */
     public static void main(String[] arguments) {
@@ -78,8 +87,10 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         checkAtLeast("--runs", runs, 1);
-        checkAtLeast("--seconds", seconds, 1);
-        checkAtLeast("--value-bytes", valueBytes, 0);
+        checkAtLeast("--seconds", seconds(), 1);
+        checkAtLeast("--value-bytes", valueBytes(), 0);
+        checkAtLeast("--keys", keys, PodRequests.RANGE_KEYS);
+        checkTable();
         sizes.forEach(size -> checkAtLeast("--members", size, 1));
         Map<String, List<String>> programs = new LinkedHashMap<>();
         servers.forEach(server -> programs.put(server.split("=", 2)[0], program(server)));
@@ -89,9 +100,10 @@ public final class Compare implements Callable<Integer> {
                 out.println(program.getKey() + ": " + version(program.getValue().getFirst()));
             }
             Path home = Files.createTempDirectory(parent, "jangada-compare");
-            Results results = new Comparison(this, programs, home, spec.commandLine().getErr())
-                    .run();
-            out.println("Medians of " + runs + " run(s) of " + seconds + " s, on "
+            Results results = new Results(this, spec.commandLine().getErr());
+            results.announce("the members' data and logs are in " + home + ", and stay there after a failure");
+            new Comparison(this, programs, home, results).run();
+            out.println("Medians of " + runs + " run(s) of " + seconds() + " s, on "
                     + Runtime.getRuntime().availableProcessors() + " cores.");
             results.print(out);
             Directories.remove(home);
@@ -99,6 +111,37 @@ public final class Compare implements Callable<Integer> {
         } catch (IOException failed) {
             spec.commandLine().getErr().println("compare: " + failed);
             return 1;
+        }
+    }
+
+    int seconds() {
+        return Objects.requireNonNullElse(seconds, isDeployed ? 3 : 5);
+    }
+
+    int warmUpSeconds() {
+        return Objects.requireNonNullElse(warmUpSeconds, isDeployed ? 2 : 3);
+    }
+
+    int valueBytes() {
+        return Objects.requireNonNullElse(valueBytes, isDeployed ? 2 << 10 : 256);
+    }
+
+    List<Workload> workloads() {
+        String defaults = isDeployed ? DEPLOYED_WORKLOADS : PLAIN_WORKLOADS;
+        return workloads != null ? workloads : Stream.of(defaults.split(",")).map(Workload::parse).toList();
+    }
+
+    private void checkTable() {
+        for (Workload workload : workloads()) {
+            if (isDeployed ? !workload.operation().isDeployed() : !workload.operation().isPlain()) {
+                throw new CommandLine.ParameterException(spec.commandLine(), "--workloads " + workload.text()
+                        + (isDeployed ? " does not work with" : " needs") + " --deployed");
+            }
+        }
+        for (String option : List.of("--keys", "--values")) {
+            if (!isDeployed && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new CommandLine.ParameterException(spec.commandLine(), option + " needs --deployed");
+            }
         }
     }
 

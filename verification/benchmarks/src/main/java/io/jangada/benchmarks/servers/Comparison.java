@@ -5,10 +5,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +26,7 @@ final class Comparison {
     private final Compare options;
     private final Map<String, List<String>> programs;
     private final Path home;
-    private final PrintWriter progress;
-    private final Results results = new Results();
+    private final Results results;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
             EpollIoHandler.newFactory());
 
@@ -37,27 +34,26 @@ final class Comparison {
     private record Side(Results.Row row, Cluster cluster, Traffic traffic) {}
 
     Comparison(Compare options, Map<String, List<String>> programs, Path home,
-            PrintWriter progress) {
+            Results results) {
         this.options = options;
         this.programs = programs;
         this.home = home;
-        this.progress = progress;
+        this.results = results;
     }
 
     /** Call it once. */
-    Results run() throws IOException, InterruptedException {
-        List<Workload> warm = options.workloads.stream()
+    void run() throws IOException, InterruptedException {
+        List<Workload> warm = options.workloads().stream()
                 .filter(one -> one.operation() != Workload.Operation.FIRST).toList();
         try {
             for (int members : options.sizes) {
-                if (warm.size() < options.workloads.size()) {
+                if (warm.size() < options.workloads().size()) {
                     compareFirstSeconds(members);
                 }
                 if (!warm.isEmpty()) {
                     compareWarm(members, warm);
                 }
             }
-            return results;
         } finally {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
@@ -68,9 +64,9 @@ final class Comparison {
             for (var program : programs.entrySet()) {
                 try (Cluster cluster = cluster(program.getValue(), members, 0)) {
                     cluster.startAll();
-                    record(new Results.Row(members, "first-5-s:1", program.getKey()), run,
+                    results.addRun(new Results.Row(members, "first-5-s:1", program.getKey()), run,
                             jsonPuts(cluster, 5));
-                    record(new Results.Row(members, "next-10-s:1", program.getKey()), run,
+                    results.addRun(new Results.Row(members, "next-10-s:1", program.getKey()), run,
                             jsonPuts(cluster, 10));
                 }
             }
@@ -91,11 +87,15 @@ final class Comparison {
                 clusters.put(program.getKey(), cluster);
                 cluster.startAll();
             }
+            if (options.isDeployed) {
+                new DeployedComparison(options, members, results).run(clusters, loops.next());
+                return;
+            }
             for (Workload workload : workloads) {
                 List<Side> sides = new ArrayList<>();
                 clusters.forEach((server, cluster) -> sides
                         .add(new Side(new Results.Row(members, workload.text(), server), cluster,
-                                Traffic.of(workload.operation(), options.valueBytes))));
+                                Traffic.of(workload.operation(), options.valueBytes()))));
                 compare(sides, workload);
             }
         } finally {
@@ -105,24 +105,34 @@ final class Comparison {
         }
     }
 
-    private Cluster cluster(List<String> program, int members, int number) throws IOException {
-        return new Cluster(Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
-                Files.createTempDirectory(home, "cluster"),
-                options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members, 1);
+    private Cluster cluster(List<String> program, int members, int number) throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory(home, "cluster");
+        Cluster cluster = new Cluster(Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
+                directory, options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members, 1);
+        if (options.isDeployed) {
+            cluster.useTls(new Certificates(directory));
+        }
+        if (options.isHttpSeparate) {
+            cluster.separateHttp();
+        }
+        return cluster;
     }
 
     private void compare(List<Side> sides, Workload workload)
             throws IOException, InterruptedException {
         for (Side side : sides) {
-            try (Load load = connect(side)) {
+            List<Connection> connections = options.target.connect(side.cluster, loops.next());
+            try (Load load = new Load(loops.next(), connections, side.traffic)) {
                 load.preload();
+            } finally {
+                connections.forEach(Connection::close);
             }
             warmUp(side, workload);
         }
         for (int run = 1; run <= options.runs; run++) {
             for (Side side : sides) {
-                record(side.row, run,
-                        load(side, workload, options.seconds));
+                results.addRun(side.row, run,
+                        load(side, workload, options.seconds()));
             }
         }
     }
@@ -130,7 +140,7 @@ final class Comparison {
     /* Each step has new connections, as each run has. Otherwise the first run would reach code that is not compiled. */
     private void warmUp(Side side, Workload workload) throws IOException, InterruptedException {
         boolean isWarm = false;
-        for (int seconds = 0; seconds < options.warmUpSeconds
+        for (int seconds = 0; seconds < options.warmUpSeconds()
                 || (!isWarm && seconds < options.settleSeconds); seconds += WARM_UP_STEP_SECONDS) {
             Sample step = load(side, workload, WARM_UP_STEP_SECONDS);
             results.addWarmUp(side.row, step);
@@ -140,30 +150,14 @@ final class Comparison {
 
     private Sample load(Side side, Workload workload, int seconds)
             throws IOException, InterruptedException {
-        try (Load load = connect(side)) {
+        List<Connection> connections = options.target.connect(side.cluster, loops.next());
+        try (Load load = new Load(loops.next(), connections, side.traffic)) {
             Meter meter = new Meter(side.cluster.processes());
-            load.start(workload);
-            TimeUnit.SECONDS.sleep(seconds);
-            Tally tally = load.stop();
+            Tally tally = load.run(workload, seconds);
             meter.awaitRest();
             return meter.sample(tally);
+        } finally {
+            connections.forEach(Connection::close);
         }
-    }
-
-    private Load connect(Side side) throws IOException, InterruptedException {
-        List<Integer> ports = switch (options.target) {
-            case ALL -> side.cluster.clientPorts();
-            case LEADER -> List.of(side.cluster.clientPort(side.cluster.leader()));
-        };
-        return new Load(loops.next(), ports, side.traffic);
-    }
-
-    private void record(Results.Row row, int run, Sample sample) throws IOException {
-        results.addRun(row, sample);
-        String line = row.server() + " " + row.members() + " " + run + " "
-                + sample.json(row.workload());
-        progress.println(line);
-        Files.writeString(options.jsonFile, line + "\n", StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
     }
 }

@@ -40,11 +40,6 @@ final class KubernetesTraffic implements Traffic {
     private long lastCompactionRevision;
 
     @Override
-    public List<PutRequest> preload() {
-        return List.of();
-    }
-
-    @Override
     public List<WatchCreateRequest> watches() {
         return Collections.nCopies(API_SERVERS,
                 WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("/registry/pods/"))

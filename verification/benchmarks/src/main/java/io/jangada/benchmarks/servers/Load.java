@@ -20,30 +20,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** One stretch of a workload, on connections of its own. The main thread calls its methods; all counts belong to the event loop. */
+/** One stretch of a workload. The main thread calls its methods; all counts belong to the event loop. */
 final class Load implements AutoCloseable {
-    private static final int CONNECTIONS_PER_PORT = 3;
     private static final int PRELOAD_CLIENTS = 256;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private final EventLoop loop;
     private final Traffic traffic;
-    private final List<Connection> connections = new ArrayList<>();
+    private final List<Connection> connections;
     private final List<Watcher> watchers = new ArrayList<>();
     private final Histogram latencyMicros = new Histogram(3);
     private long beginNanos;
     private long sent;
+    private long sentMax = Long.MAX_VALUE;
     private int open;
     private long errors;
     private boolean isStopped;
 
-    Load(EventLoop loop, List<Integer> ports, Traffic traffic) throws InterruptedException {
+    Load(EventLoop loop, List<Connection> connections, Traffic traffic) {
         this.loop = loop;
         this.traffic = traffic;
-        for (int i = 0; i < CONNECTIONS_PER_PORT * ports.size(); i++) {
-            connections.add(new Connection(loop, ports.get(i % ports.size()), null));
-        }
+        this.connections = connections;
     }
 
     /** Creates the keys that the traffic expects. */
@@ -70,8 +68,30 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Opens the watches, and then begins to send requests. */
-    void start(Workload workload) throws IOException, InterruptedException {
+    /** Sends {@code count} requests, one at a time on each connection. Gives up at an error, or if the responses stop. */
+    Tally repeat(int count) throws IOException, InterruptedException {
+        loop.execute(() -> {
+            beginNanos = System.nanoTime();
+            sentMax = count;
+            connections.forEach(this::sendInTurn);
+        });
+        for (int answers = 0; answers < count; answers++) {
+            int before = answers;
+            if (!await(() -> errors > 0 || latencyMicros.getTotalCount() > before)) {
+                throw new IOException("the cluster sent no response for " + PATIENCE.toSeconds() + " s");
+            }
+        }
+        return stop();
+    }
+
+    /** Opens the watches, and then sends requests for {@code seconds}. */
+    Tally run(Workload workload, int seconds) throws IOException, InterruptedException {
+        start(workload);
+        TimeUnit.SECONDS.sleep(seconds);
+        return stop();
+    }
+
+    private void start(Workload workload) throws IOException, InterruptedException {
         loop.execute(() -> traffic.watches().forEach(watch -> {
             watchers.add(new Watcher());
             connection(watchers.size()).call(WatchGrpc.getWatchMethod(),
@@ -95,16 +115,18 @@ final class Load implements AutoCloseable {
 
     /* A latency counts from the time at which the request was due, so a late generator hides no delay. */
     private void sendAtRate(long gapNanos) {
-        long dueNanos = beginNanos + sent * gapNanos;
         if (!isStopped) {
-            send(connection(sent), dueNanos, () -> {});
+            long elapsedNanos = System.nanoTime() - beginNanos;
+            while (sent * gapNanos <= elapsedNanos) {
+                send(connection(sent), beginNanos + sent * gapNanos, () -> {});
+            }
             var unused = loop.schedule(() -> sendAtRate(gapNanos),
-                    dueNanos + gapNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    beginNanos + sent * gapNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
     private void sendInTurn(Connection connection) {
-        if (!isStopped) {
+        if (!isStopped && sent < sentMax) {
             send(connection, System.nanoTime(), () -> sendInTurn(connection));
         }
     }
@@ -129,7 +151,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Sends no more requests, and waits for their answers and events. */
-    Tally stop() throws InterruptedException {
+    private Tally stop() throws InterruptedException {
         loop.execute(() -> isStopped = true);
         boolean ignored = await(() -> missing() == 0);
         return loop.submit(() -> new Tally(latencyMicros.copy(), errors + missing(),
@@ -152,13 +174,16 @@ final class Load implements AutoCloseable {
         return true;
     }
 
+    /** Cancels the watches and any open requests. The connections stay open. */
     @Override
     public void close() {
-        loop.execute(() -> isStopped = true);
-        connections.forEach(Connection::close);
+        loop.submit(() -> {
+            isStopped = true;
+            connections.forEach(Connection::cancelCalls);
+        }).syncUninterruptibly();
     }
 
-    /** Counts the events of one watch without decoding them. */
+    /** Counts the events of one watch. Only a traffic that checks the events pays for decoding them. */
     private final class Watcher implements Connection.Listener {
         private boolean isCreated;
         private long events;
@@ -166,6 +191,7 @@ final class Load implements AutoCloseable {
         @Override
         public void message(ByteBuffer encoded) throws IOException {
             isCreated = true;
+            traffic.checkEvents(encoded.duplicate());
             CodedInputStream in = CodedInputStream.newInstance(encoded);
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 events += WireFormat.getTagFieldNumber(tag) == WatchResponse.EVENTS_FIELD_NUMBER

@@ -2,7 +2,6 @@
 package io.jangada.benchmarks.servers;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
@@ -37,7 +36,7 @@ final class PlainTraffic implements Traffic {
         return switch (operation) {
             case RANGE, SERIALIZABLE, TXN, MIXED ->
                 IntStream.range(0, KEYS).mapToObj(number -> put(key(number))).toList();
-            case FIRST, PUT, NEW, WATCH, KUBERNETES -> List.of();
+            case FIRST, PUT, NEW, WATCH, KUBERNETES, LIST, KEYS, UPDATE -> List.of();
         };
     }
 
@@ -70,9 +69,9 @@ final class PlainTraffic implements Traffic {
 
     private boolean reads() {
         return switch (operation) {
-            case RANGE, SERIALIZABLE -> true;
+            case RANGE, SERIALIZABLE, LIST, KEYS -> true;
             case MIXED -> random.nextInt(100) < READ_PERCENT;
-            case FIRST, PUT, NEW, TXN, WATCH, KUBERNETES -> false;
+            case FIRST, PUT, NEW, TXN, WATCH, KUBERNETES, UPDATE -> false;
         };
     }
 
@@ -81,9 +80,7 @@ final class PlainTraffic implements Traffic {
     }
 
     private PutRequest put(ByteString key) {
-        byte[] value = new byte[valueBytes];
-        random.nextBytes(value);
-        return PutRequest.newBuilder().setKey(key).setValue(UnsafeByteOperations.unsafeWrap(value))
+        return PutRequest.newBuilder().setKey(key).setValue(Values.RANDOM.next(random, valueBytes))
                 .build();
     }
 }

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 record ProcessorTime(long micros, Map<String, OfThread> threads) {
 
     static final String COMPILERS = "compilers";
+    /** RocksDB names its threads by their pools: rocksdb:high flushes, and rocksdb:low merges. */
+    private static final String STORAGE = "rocksdb";
 
     /** The time of a thread, and the name that it shares with the threads that do the same work. */
     record OfThread(String kind, long micros) {}
@@ -69,6 +71,19 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
     long micros(String kind) {
         return threads.values().stream().filter(thread -> thread.kind.equals(kind))
                 .mapToLong(OfThread::micros).sum();
+    }
+
+    /** The time of RocksDB's flushes and merges. */
+    long storageMicros() {
+        return kinds().stream().filter(kind -> kind.startsWith(STORAGE)).mapToLong(this::micros).sum();
+    }
+
+    /** This time, with another value for {@link #storageMicros}. */
+    ProcessorTime withStorageMicros(long value) {
+        Map<String, OfThread> changed = new HashMap<>(threads);
+        changed.values().removeIf(thread -> thread.kind.startsWith(STORAGE));
+        changed.put(STORAGE, new OfThread(STORAGE, value));
+        return new ProcessorTime(micros - storageMicros() + value, Map.copyOf(changed));
     }
 
     List<String> kinds() {

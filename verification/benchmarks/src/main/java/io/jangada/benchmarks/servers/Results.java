@@ -1,23 +1,32 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.servers;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Collects samples, and prints their medians as Markdown tables. Main thread. */
+/** Collects and logs samples, and prints their medians as Markdown tables. Main thread. */
 final class Results {
     /** Threads below this share of the processor time are not listed. */
     private static final double LISTED_SHARE = 0.01;
 
     private final Map<Row, List<Sample>> runs = new LinkedHashMap<>();
     private final Map<Row, List<Sample>> warmUps = new LinkedHashMap<>();
+    private final long beginNanos = System.nanoTime();
+    private final Compare options;
+    private final PrintWriter progress;
 
     /** What a sample has measured. */
     record Row(int members, String workload, String server) {
@@ -30,7 +39,22 @@ final class Results {
         }
     }
 
-    void addRun(Row row, Sample sample) {
+    Results(Compare options, PrintWriter progress) {
+        this.options = options;
+        this.progress = progress;
+    }
+
+    /** Tells the user which step begins. */
+    void announce(String step) {
+        progress.println(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos) + " s: " + step);
+    }
+
+    void addRun(Row row, int run, Sample sample) throws IOException {
+        String line = row.server() + " " + row.members() + " " + run + " "
+                + sample.json(row.workload());
+        progress.println(line);
+        Files.writeString(options.jsonFile, line + "\n", StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         runs.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
     }
 
@@ -39,6 +63,9 @@ final class Results {
     }
 
     void print(PrintWriter out) {
+        if (options.isDeployed) {
+            printShares(out);
+        }
         printHead(out, "per second", "p50 ms", "p99 ms", "processor µs",
                 "share of the first server's", "generator µs", "MiB", "errors");
         runs.keySet().forEach(row -> printRun(out, row));
@@ -51,8 +78,34 @@ final class Results {
                 steps.stream().mapToLong(step -> step.members().micros()).sum() / 1e6,
                 steps.stream().mapToLong(step -> step.members().micros(ProcessorTime.COMPILERS))
                         .sum() / 1e6,
-                steps.getLast().isWarm() ? "yes" : "no"));
+                isWarm(steps.getLast()) ? "yes" : "no"));
         out.flush();
+    }
+
+    private boolean isWarm(Sample step) {
+        return options.isDeployed ? step.areMembersWarm() : step.isWarm();
+    }
+
+    private void printShares(PrintWriter out) {
+        List<String> servers = runs.keySet().stream().map(Row::server).distinct().toList();
+        out.print("\n| members | workload | " + servers.getFirst() + ", CPU µs |");
+        servers.stream().skip(1).forEach(server -> out.print(" " + server + ", share (range) |"));
+        out.println("\n|--:|---|" + "--:|".repeat(servers.size()));
+        runs.keySet().stream().filter(row -> row.server.equals(servers.getFirst())).forEach(first -> {
+            out.printf(Locale.ROOT, "| %d | %s | %.0f |", first.members, first.workload, median(first, Sample::microsPerAnswer));
+            runs.keySet().stream().filter(first::isBeside).skip(1).forEach(row -> printShare(out, row, first));
+            out.println();
+        });
+    }
+
+    /** Prints the ratio of the medians, and the lowest and highest ratio of two runs with the same number. */
+    private void printShare(PrintWriter out, Row row, Row first) {
+        double[] micros = samples(row).mapToDouble(Sample::microsPerAnswer).toArray();
+        double[] firstMicros = samples(first).mapToDouble(Sample::microsPerAnswer).toArray();
+        DoubleSummaryStatistics shares = IntStream.range(0, micros.length)
+                .mapToDouble(run -> micros[run] / firstMicros[run]).summaryStatistics();
+        out.printf(Locale.ROOT, " %.2f (%.2f to %.2f) |",
+                median(row, Sample::microsPerAnswer) / median(first, Sample::microsPerAnswer), shares.getMin(), shares.getMax());
     }
 
     private static void printHead(PrintWriter out, String... columns) {

@@ -22,6 +22,11 @@ record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long 
                         * (members.micros() + generator.micros());
     }
 
+    /** Whether the compilers of the members were nearly idle. */
+    boolean areMembersWarm() {
+        return members.micros(ProcessorTime.COMPILERS) <= COMPILING_SHARE * members.micros();
+    }
+
     double perSecond() {
         return tally.answers() / tally.seconds();
     }

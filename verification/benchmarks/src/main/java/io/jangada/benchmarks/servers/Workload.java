@@ -18,7 +18,15 @@ record Workload(Operation operation, int count, boolean isRate) {
 
     /** The kinds of requests; the README of the benchmarks describes them. */
     enum Operation {
-        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES;
+        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES, LIST, KEYS, UPDATE;
+
+        boolean isDeployed() {
+            return this == PUT || this == RANGE || !isPlain();
+        }
+
+        boolean isPlain() {
+            return this != LIST && this != KEYS && this != UPDATE;
+        }
 
         String text() {
             return name().toLowerCase(Locale.ROOT);
