@@ -20,7 +20,7 @@ public enum Values {
     private static final int REPEATED_WORDS_PERCENT = 50;
     /** Each field begins with an ID. */
     private static final int FIELD_BYTES = 128;
-    private static final int ID_BYTES = 32;
+    private static final int ID_BYTES = 18;
     private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] TEMPLATE = template();
 

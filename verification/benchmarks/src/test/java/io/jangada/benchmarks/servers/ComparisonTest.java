@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,7 @@ class ComparisonTest {
     @Tag("thorough")
     @Test
     void workloadsRunWithoutErrors(@TempDir Path folder) {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":"))
-                .anyMatch(bin -> Files.isExecutable(Path.of(bin, "etcd"))));
+        assumeInstalled("etcd");
         assertThat(compare("--servers=etcd", "--members=1", "--runs=1", "--seconds=1",
                 "--warm-up=0", "--settle=0", "--dir=" + folder,
                 "--workloads=new:4,kubernetes:4,watch:20/s")).as("%s", output).isZero();
@@ -35,11 +35,36 @@ class ComparisonTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    @Tag("thorough")
+    @Test
+    void deployedListsReturnWhatUpdatesWrote(@TempDir Path folder) {
+        assertThat(compareDeployed(folder, "--workloads=update:4,list:2")).as("%s", output).isZero();
+        assertThat(output.toString()).containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Tag("thorough")
+    @Test
+    void refusedRequestFailsTheDeployedComparison(@TempDir Path folder) {
+        assertThat(compareDeployed(folder, "--flag=--max-txn-ops=1")).isOne();
+        assertThat(output.toString()).contains("in the fill: gRPC status 3").doesNotContain("Medians");
+    }
+
+    @Test
+    void meanStorageCostReplacesTheMeasuredOne() {
+        ProcessorTime charged = new ProcessorTime(100, Map.of("1", new ProcessorTime.OfThread("apply", 70),
+                "2", new ProcessorTime.OfThread("rocksdb:low", 20), "3", new ProcessorTime.OfThread("rocksdb:high", 10))).withStorageMicros(50);
+        assertThat(charged.micros()).isEqualTo(120);
+        assertThat(charged.storageMicros()).isEqualTo(50);
+    }
+
     @ParameterizedTest
     @CsvSource({"--workloads=put:0, put:0 is not", "--workloads=get:1, get:1 is not",
-        "--runs=0, --runs 0 is below 1", "--servers=x, --servers x is not"})
+        "--runs=0, --runs 0 is below 1", "--servers=x, --servers x is not",
+        "--workloads=list:1, list:1 needs --deployed", "--values=random, --values needs --deployed",
+        "--deployed --workloads=new:1, new:1 does not work with --deployed", "--deployed --keys=549, --keys 549 is below 550"})
     void badOptionIsNamed(String option, String message) {
-        assertThat(compare(option)).isEqualTo(2);
+        assertThat(compare(option.split(" "))).isEqualTo(2);
         assertThat(output.toString()).contains(message);
     }
 
@@ -49,6 +74,18 @@ class ComparisonTest {
         "raft-background, raft-background"})
     void threadsThatDoTheSameWorkShareAName(String name, String kind) {
         assertThat(ProcessorTime.kind(name)).isEqualTo(kind);
+    }
+
+    private int compareDeployed(Path folder, String option) {
+        assumeInstalled("etcd");
+        assumeInstalled("openssl");
+        return compare("--deployed", "--servers=etcd", "--members=1", "--keys=550", "--values=objects", "--runs=1", "--seconds=1",
+                "--warm-up=0", "--settle=0", "--dir=" + folder, option);
+    }
+
+    private static void assumeInstalled(String program) {
+        assumeTrue(Stream.of(System.getenv("PATH").split(":"))
+                .anyMatch(bin -> Files.isExecutable(Path.of(bin, program))));
     }
 
     private int compare(String... options) {
