@@ -19,6 +19,8 @@ import org.rocksdb.Status;
  * usually ends by itself. It does not if there is room for flushes but not for a merge: RocksDB
  * delays the merge until there is room (RocksDB: SstFileManager), files accumulate, and finally it
  * accepts no writes, without reporting an error. So no writer waits inside RocksDB; it waits here.
+ * RocksDB tries such a merge once a second, and counts each attempt as a background error (RocksDB:
+ * BackgroundCallCompaction). That tells the two kinds of stalls apart.
  *
  * <p>RocksDB never recovers from an exceeded quota, which it treats as a broken disk. It does not
  * recover either if the file system does not report its free space (RocksDB: ErrorHandler,
@@ -38,13 +40,16 @@ final class DiskRoom {
      */
     static final int ATTEMPTS_MAX = 10;
 
-    /** After a stall of this many retry intervals, a writer counts as waiting for room. */
+    /** After a stall of this many retry intervals, a writer checks whether the disk is full. */
     private static final int STALLED_ATTEMPTS_MAX = 10;
+    /** After this many retry intervals, a stall is no longer backpressure: the disk may hang. */
+    static final int BACKPRESSURE_ATTEMPTS_MAX = 240;
 
     private final RoomListener listener;
     private final long retryMillis;
     private final Space space;
     private final LongUnaryOperator stallMillis;
+    private final BackgroundErrors errors;
     private final CountDownLatch closing = new CountDownLatch(1);
     /** The number of waiting writers. Guarded by this object's lock. */
     private int waiting;
@@ -56,6 +61,11 @@ final class DiskRoom {
 
         /** Writes test data to check that the disk really has the room. Blocks. */
         boolean takes();
+    }
+
+    /** Counts the flushes and merges that have failed, or that RocksDB has delayed for lack of room. */
+    interface BackgroundErrors {
+        long count() throws RocksDBException;
     }
 
     /** A write, which happens completely or not at all. */
@@ -73,11 +83,12 @@ final class DiskRoom {
      *     number of bytes
      */
     DiskRoom(RoomListener listener, long retryMillis, Space space,
-            LongUnaryOperator stallMillis) {
+            LongUnaryOperator stallMillis, BackgroundErrors errors) {
         this.listener = listener;
         this.retryMillis = retryMillis;
         this.space = space;
         this.stallMillis = stallMillis;
+        this.errors = errors;
     }
 
     /**
@@ -126,12 +137,22 @@ final class DiskRoom {
     /** The state of one waiting writer. */
     private final class Wait implements AutoCloseable {
         private boolean isForRoom;
+        private boolean isBackpressure;
         private long stalledMillis;
+        private long errorsBeforeStall;
 
         void isForRoom(RocksDBException noRoom) {
             if (!isForRoom) {
                 isForRoom = true;
+                backpressure(false);
                 begin(noRoom);
+            }
+        }
+
+        private void backpressure(boolean now) {
+            if (isBackpressure != now) {
+                isBackpressure = now;
+                listener.stalled(now);
             }
         }
 
@@ -140,12 +161,17 @@ final class DiskRoom {
          * until there is room.
          */
         void whileStalled(long bytes, RocksDBException stalled) throws RocksDBException {
+            if (stalledMillis == 0) {
+                errorsBeforeStall = errors.count();
+            }
             long waitedMillis = 0;
             long leftMillis = stallMillis.applyAsLong(bytes);
             while (leftMillis > 0) {
-                if (stalledMillis >= STALLED_ATTEMPTS_MAX * retryMillis) {
+                if (stalledMillis >= STALLED_ATTEMPTS_MAX * retryMillis
+                        && (errors.count() > errorsBeforeStall || space.isShort())) {
                     isForRoom(stalled);
                 }
+                backpressure(!isForRoom && stalledMillis < BACKPRESSURE_ATTEMPTS_MAX * retryMillis);
                 long millis = Math.min(leftMillis, retryMillis);
                 pause(millis, stalled);
                 waitedMillis += millis;
@@ -162,6 +188,7 @@ final class DiskRoom {
 
         @Override
         public void close() {
+            backpressure(false);
             if (isForRoom) {
                 end();
             }

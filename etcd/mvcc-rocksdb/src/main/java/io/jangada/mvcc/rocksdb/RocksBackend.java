@@ -192,7 +192,8 @@ public final class RocksBackend implements Backend {
                     List.copyOf(resources), new RocksFailures(directory, corrupt),
                     new DiskRoom(room, ROOM_RETRY_MILLIS,
                             new DiskSpace(directory, SHORT_FACTOR * limits.writeBuffersBytes()),
-                            bytes -> stallMillis(database, bytes)),
+                            bytes -> stallMillis(database, bytes),
+                            () -> database.getLongProperty("rocksdb.background-errors")),
                     limits.sizeStepBytes());
         } catch (RocksDBException | IOException failed) {
             throw RocksFailures.opening(directory.toString(), failed);

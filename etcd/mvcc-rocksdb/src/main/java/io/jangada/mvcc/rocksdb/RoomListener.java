@@ -15,6 +15,13 @@ public interface RoomListener {
     void full(boolean full);
 
     /**
+     * Called when a write stall begins or ends: RocksDB holds a write back until its flushes and
+     * merges have caught up. The stall also counts as ended if the disk turns out to be full, or
+     * after two minutes. The call runs on the writer's thread.
+     */
+    default void stalled(boolean stalled) {}
+
+    /**
      * Whether {@code reason}, the system's text for an error, means that there is no room. RocksDB
      * recognizes a full disk itself, but not an exceeded quota (RocksDB: io_posix.cc, IOError). By
      * default, this recognizes the English text.

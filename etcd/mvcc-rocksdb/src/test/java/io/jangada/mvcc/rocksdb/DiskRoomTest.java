@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -27,7 +30,12 @@ final class DiskRoomTest {
     private final Queue<Status> answers = new ArrayDeque<>();
     /** The stall times that RocksDB reports on successive calls, in milliseconds. */
     private final Queue<Long> stalls = new ArrayDeque<>();
+    /** The number of attempts so far at each begin and end of a reported stall. */
+    private final List<Integer> stallReports = new ArrayList<>();
     private int attempts;
+    private boolean areMergesDelayed;
+    /** The disk was full at some earlier time. */
+    private long backgroundErrors = 3;
     private boolean isShort;
     /** For each probe file in turn, whether the disk refuses it. */
     private final Deque<Boolean> isTakingNothing = new ArrayDeque<>(List.of(false));
@@ -36,6 +44,12 @@ final class DiskRoomTest {
         @Override
         public void full(boolean full) {
             heard.add(full);
+        }
+
+        @Override
+        public void stalled(boolean stalled) {
+            assertThat(stalled).isEqualTo(stallReports.size() % 2 == 0);
+            stallReports.add(attempts);
         }
 
         @Override
@@ -52,7 +66,8 @@ final class DiskRoomTest {
         public boolean takes() {
             return !isTakingNothing.remove();
         }
-    }, bytes -> Objects.requireNonNullElse(stalls.poll(), bytes));
+    }, bytes -> Objects.requireNonNullElse(stalls.poll(), bytes),
+            () -> areMergesDelayed ? ++backgroundErrors : backgroundErrors);
 
     private void write() throws RocksDBException {
         room.await(1, () -> {
@@ -93,14 +108,34 @@ final class DiskRoomTest {
      * If the disk has some room, but too little for a merge, RocksDB silently postpones the merge.
      * The database need not be reopened.
      */
-    @Test
-    void aLongStallCountsAsAFullDisk() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongStallCountsAsAFullDiskIfMergesWaitOrSpaceIsShort(boolean mergesWait) throws Exception {
+        areMergesDelayed = mergesWait;
+        isShort = !mergesWait;
         for (int i = 0; i < 2 * DiskRoom.ATTEMPTS_WITH_ROOM_MAX; i++) {
             answers.add(STALL);
         }
         write();
         assertThat(heard).containsExactly(true, false);
         assertThat(stuck).isZero();
+        assertThat(stallReports).containsExactly(1, 11);
+    }
+
+    @Test
+    void aLongStallWithRoomIsBackpressure() throws Exception {
+        answers.addAll(Collections.nCopies(80, STALL));
+        write();
+        assertThat(heard).isEmpty();
+        assertThat(stallReports).containsExactly(1, 81);
+    }
+
+    @Test
+    void anEndlessStallStopsCountingAsBackpressure() throws Exception {
+        answers.addAll(Collections.nCopies(DiskRoom.BACKPRESSURE_ATTEMPTS_MAX + 10, STALL));
+        write();
+        assertThat(heard).isEmpty();
+        assertThat(stallReports).containsExactly(1, DiskRoom.BACKPRESSURE_ATTEMPTS_MAX + 1);
     }
 
     @Test

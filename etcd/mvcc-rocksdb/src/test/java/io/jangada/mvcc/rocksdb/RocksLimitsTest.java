@@ -12,6 +12,8 @@ import io.jangada.mvcc.backend.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +41,31 @@ final class RocksLimitsTest {
             write(backend, random, 60);
         }
         assertThat(tables(directory)).isPositive();
+    }
+
+    @Test
+    void writerThatOutrunsTheFlushesReportsAStall() {
+        List<String> heard = new ArrayList<>();
+        RoomListener listener = new RoomListener() {
+            @Override
+            public void full(boolean full) {
+                heard.add("full " + full);
+            }
+
+            @Override
+            public void stalled(boolean stalled) {
+                heard.add("stalled " + stalled);
+            }
+        };
+        Batch batch = new Batch();
+        batch.put(Table.CURRENT, key(0), ByteString.copyFrom(new byte[1 << 20]));
+        try (RocksBackend backend = RocksBackend.open(folder.resolve("db"),
+                new RocksLimits(1 << 20, 1 << 20, 16, 1, 1 << 20), ignored -> {}, listener)) {
+            for (int i = 0; i < 10_000 && heard.isEmpty(); i++) {
+                backend.write(batch);
+            }
+        }
+        assertThat(heard).containsExactly("stalled true", "stalled false");
     }
 
     private static void write(RocksBackend backend, Random random, int count) {
