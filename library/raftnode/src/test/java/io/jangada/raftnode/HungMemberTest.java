@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,23 @@ class HungMemberTest {
     @Test
     void leaderStaysDuringACallOfNineSeconds() {
         whileHung(1, 9, () -> assertThat(leaders).isEmpty());
+    }
+
+    @Test
+    void requestsOutlastAWriteStallAndTheLeaderHandsOver() {
+        RaftNode<Integer> leader = hosts.node(1, 1);
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        whileHung(1, 0, () -> {
+            GroupInternals.of(leader).throttled(true);
+            requests.add(leader.propose(Journal.line("waits")));
+            requests.add(leader.readIndex());
+            cluster.loops.runFor(Duration.ofSeconds(25));
+            GroupInternals.of(leader).throttled(false);
+            cluster.loops.runFor(Duration.ofMillis(300));
+        });
+        assertThat(cluster.result(requests.getFirst())).isInstanceOf(ProposalResult.Applied.class);
+        assertThat(cluster.result(requests.getLast())).isInstanceOf(ReadResult.Ready.class);
+        assertThat(leaders).hasSize(1).doesNotContain(1L);
     }
 
     @Test

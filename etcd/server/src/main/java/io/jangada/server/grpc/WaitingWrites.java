@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -8,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The request timeout of the writes that have had to wait for a turn. A write may wait for as long as the member applies entries. Without
- * a leader or a quorum, each group of writes would keep its turns for a whole timeout, and the last write would wait for them all.
+ * The request timeout of the writes that have had to wait for a turn. A write may wait for as long as the member applies entries, or is in a
+ * write stall. Without a leader or a quorum, each group of writes would keep its turns for a whole timeout, and the last write would wait
+ * for them all.
  *
  * <p>One timer serves all writes, since a loop cannot cancel a timer. Thread-safe: a lock is held for moments.
  */
@@ -48,7 +50,7 @@ final class WaitingWrites {
         scheduleCheck();
         long now = member.nanos();
         long applied = member.status().applied();
-        if (applied != appliedIndex) {
+        if (applied != appliedIndex || GroupInternals.of(member.node()).isThrottled()) {
             appliedIndex = applied;
             progressNanos = now;
         }

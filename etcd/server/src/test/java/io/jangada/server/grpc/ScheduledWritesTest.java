@@ -17,10 +17,13 @@ import io.jangada.api.etcd.RangeRequest.SortTarget;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.lock.LockRequest;
+import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.concurrency.LockService;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,6 +83,34 @@ class ScheduledWritesTest {
         alone.run(2);
         assertThat(puts).allMatch(late -> late.status().isPresent() && !late.isOk());
         assertThat(grant.status()).contains(Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void writesInFlightAndInTheQueueOutlastAWriteStall() {
+        assertThat(floodDuringAStall(0)).allMatch(TicketClient::isOk);
+    }
+
+    @Test
+    void requestTimeoutRunsAgainAfterAWriteStall() {
+        assertThat(floodDuringAStall(8)).allMatch(late -> late.status().isPresent() && !late.isOk());
+    }
+
+    /** Blocks the apply loop for a stall of 30 s, and for {@code laterSeconds} after it. */
+    private List<TicketClient<PutResponse>> floodDuringAStall(int laterSeconds) {
+        GroupInternals group = GroupInternals.of(one.member.node());
+        List<TicketClient<PutResponse>> puts = new ArrayList<>();
+        var blocking = one.member.node().read(Consistency.LINEARIZABLE, () -> {
+            group.throttled(true);
+            puts.addAll(flood(one, IN_FLIGHT + 10));
+            one.run(30);
+            group.throttled(false);
+            one.run(laterSeconds);
+            return true;
+        });
+        one.run(40);
+        assertThat(blocking).isCompleted();
+        assertThat(puts).isNotEmpty();
+        return puts;
     }
 
     @ParameterizedTest

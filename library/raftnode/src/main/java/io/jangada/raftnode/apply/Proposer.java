@@ -70,7 +70,7 @@ public final class Proposer<R> implements GroupPart {
         changes = new PendingProposals<>(random.nextLong(), countMax, new ChangeEndings(),
                 () -> group.status().leader(), core::term, leadsIn);
         forwarded = new Forwarded(group.id(), group.memberId(), network, loop, commands, changes);
-        lost = new LostProposals(core, loop::now, group.config().electionTimeoutTicks(),
+        lost = new LostProposals(core, loop::requestNow, group.config().electionTimeoutTicks(),
                 List.of(commands, changes));
     }
 
@@ -94,7 +94,7 @@ public final class Proposer<R> implements GroupPart {
         var proposal = refusal.isPresent()
                 ? null
                 : commands.command(Envelope.seal(proposer, sequence, command), sequence,
-                        future, loop.now() + timeoutTicks);
+                        future, loop.requestNow() + timeoutTicks);
         if (proposal == null) {
             future.complete(new ProposalResult.Refused<>(refusal.orElse(DropReason.OVERLOADED),
                     true, group.status().leader()));
@@ -111,7 +111,7 @@ public final class Proposer<R> implements GroupPart {
         long sequence = changes.nextSequence();
         Proposal proposal = changes.change(
                 ConfChangeEntries.seal(change, group.memberId(), sequence), sequence, future,
-                loop.now() + timeoutTicks);
+                loop.requestNow() + timeoutTicks);
         if (proposal == null) {
             future.complete(
                     new MembershipResult.Refused(DropReason.OVERLOADED, group.status().leader()));
@@ -171,8 +171,8 @@ public final class Proposer<R> implements GroupPart {
     /** Ends the proposals whose time is over. Node loop. */
     @Override
     public void tick(long nowTick) {
-        commands.expire(nowTick);
-        changes.expire(nowTick);
+        commands.expire(loop.requestNow());
+        changes.expire(loop.requestNow());
     }
 
     @Override

@@ -39,6 +39,10 @@ public final class GroupLoop implements Executor {
     private boolean isAsleep;
     /** Written by the node loop, read by all. */
     private volatile long now;
+    /** Written by the node loop, read by all. */
+    private volatile long requestNow;
+    /** Written by the state machine's thread, read by all. */
+    private volatile boolean isThrottled;
 
     /** A loop that does not tick before {@link #start}. */
     public GroupLoop(EventLoop nodeLoop, Clock clock, TickQueue ticks, Duration tick,
@@ -117,6 +121,21 @@ public final class GroupLoop implements Executor {
         return now;
     }
 
+    /** The clock for the timeouts of proposals and reads. Unlike {@link #now}, it also stands still while the group is throttled. */
+    public long requestNow() {
+        return requestNow;
+    }
+
+    /** Records whether the state machine's storage holds its writes back on purpose. */
+    public void throttled(boolean isNow) {
+        isThrottled = isNow;
+    }
+
+    /** See {@link #throttled}. */
+    public boolean isThrottled() {
+        return isThrottled;
+    }
+
     /** The number of ticks in {@code nanos}, rounded up; at least 1. */
     public long ticksIn(long nanos) {
         return Math.max(1, Math.ceilDiv(nanos, tickNanos));
@@ -151,6 +170,8 @@ public final class GroupLoop implements Executor {
     private void tick() {
         long tick = now + 1;
         now = tick;
+        long requestTick = requestNow + (isThrottled ? 0 : 1);
+        requestNow = requestTick;
         driver.tick(tick);
         if (!isAsleep) {
             /* After a pause (a stopped process, a suspended machine), the clock continues from now and skips the missed ticks. If they all

@@ -68,6 +68,19 @@ public final class GroupInternals {
         node.gossip().laziness().lazy(now);
     }
 
+    /**
+     * Says whether the state machine's storage holds its writes back on purpose. That time does not count towards the timeouts of
+     * proposals and linearizable reads, so the caller must limit it. A leader still hands over if one call takes too long.
+     */
+    public void throttled(boolean now) {
+        node.loop().throttled(now);
+    }
+
+    /** See {@link #throttled}. */
+    public boolean isThrottled() {
+        return node.loop().isThrottled();
+    }
+
     /** Lets {@code listener} follow the log until the group stops. */
     public void addLogListener(LogListener listener) {
         node.addLogListener(listener);

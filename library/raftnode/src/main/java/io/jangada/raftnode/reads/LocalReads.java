@@ -162,7 +162,7 @@ public final class LocalReads implements GroupPart {
     }
 
     private void joinRound(CompletableFuture<ReadResult> permit, ReadRounds.Need need) {
-        rounds.read(new ReadRounds.Read(permit, loop.now() + timeoutTicks, need),
+        rounds.read(new ReadRounds.Read(permit, loop.requestNow() + timeoutTicks, need),
                 group.status().leader());
     }
 
@@ -240,7 +240,7 @@ public final class LocalReads implements GroupPart {
             refuse(permit, DropReason.STOPPED);
             return;
         }
-        Waiting added = new Waiting(this, permit, loop.now() + timeoutTicks);
+        Waiting added = new Waiting(this, permit, loop.requestNow() + timeoutTicks);
         waiting.add(added);
         loop.wake();
         applier.await(index, added);
@@ -265,10 +265,10 @@ public final class LocalReads implements GroupPart {
     /** Refuses the reads that have timed out. */
     @Override
     public void tick(long nowTick) {
-        rounds.tick(nowTick, group.status().leader());
+        rounds.tick(loop.requestNow(), group.status().leader());
         boolean isAnyLate = false;
         while (!waiting.isEmpty() && (waiting.getFirst().permit().isDone()
-                || waiting.getFirst().deadlineTick() <= nowTick)) {
+                || waiting.getFirst().deadlineTick() <= loop.requestNow())) {
             Waiting over = waiting.removeFirst();
             if (!over.permit().isDone()) {
                 refuse(over.permit(), DropReason.LAGGING);

@@ -3,17 +3,19 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.mvcc.rocksdb.RoomListener;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.wal.disk.NoRoom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the group whether the disk has room for the state. If the database does not recover once there is room, restarts the member.
- * Thread-safe.
+ * Tells the group whether the disk has room for the state, and when the database stalls writes. If the database does not recover once
+ * there is room, restarts the member. Thread-safe.
  */
 final class StateRoom implements RoomListener {
     private final Runnable restart;
     /** Guarded by the lock. */
     private boolean isFull;
+    private boolean isStalled;
     private @Nullable RaftNode<?> node;
 
     /**
@@ -34,6 +36,14 @@ final class StateRoom implements RoomListener {
     }
 
     @Override
+    public synchronized void stalled(boolean stalled) {
+        isStalled = stalled;
+        if (node != null) {
+            GroupInternals.of(node).throttled(stalled);
+        }
+    }
+
+    @Override
     public boolean isNoRoom(String reason) {
         return NoRoom.isNoRoom(reason);
     }
@@ -47,5 +57,6 @@ final class StateRoom implements RoomListener {
     synchronized void attach(RaftNode<?> started) {
         node = started;
         started.stateFull(isFull);
+        stalled(isStalled);
     }
 }
