@@ -9,12 +9,16 @@ import java.nio.file.Path;
 
 /** A file under a temporary name, which later gets its own name or is deleted. For one thread. */
 final class SnapshotTemporary {
+    /** The distance between two fsyncs. A single one for gigabytes would hold up the log's fsyncs on the same disk. */
+    static final int FORCE_BYTES = 32 << 20;
+
     private final Disk disk;
     private final Path path;
     private final Runnable deleted;
     private DiskFile file;
     private long bytes;
     private boolean ended;
+    private boolean hasForceFailed;
 
     SnapshotTemporary(Disk disk, Path path, Runnable deleted) throws IOException {
         this.deleted = deleted;
@@ -41,11 +45,29 @@ final class SnapshotTemporary {
         int count = source.remaining();
         file.write(source, bytes);
         bytes += count;
+        if (bytes / FORCE_BYTES > (bytes - count) / FORCE_BYTES) {
+            force();
+        }
+    }
+
+    private void force() throws IOException {
+        checkNoForceFailed();
+        hasForceFailed = true;
+        file.force();
+        hasForceFailed = false;
+    }
+
+    /* A later fsync could succeed although the bytes are lost (law 5). */
+    private void checkNoForceFailed() throws IOException {
+        if (hasForceFailed) {
+            throw new IOException("an earlier fsync of " + path + " has failed");
+        }
     }
 
     /** Closes the file, which keeps its temporary name until {@link #resume} or {@link #abort}. */
     void suspend() throws IOException {
         checkOpen();
+        checkNoForceFailed();
         file.close();
     }
 
@@ -59,7 +81,7 @@ final class SnapshotTemporary {
     /** Forces the content before the name, so that no name ever belongs to an incomplete file. */
     void commitAs(Path target) throws IOException {
         checkOpen();
-        file.force();
+        force();
         ended = true;
         file.close();
         disk.rename(path, target);

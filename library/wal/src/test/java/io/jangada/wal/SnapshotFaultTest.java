@@ -2,6 +2,7 @@
 package io.jangada.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -144,6 +145,23 @@ class SnapshotFaultTest {
         }
         assertThat(script.disk.list(DIRECTORY)).as(when).noneMatch(name -> name.endsWith(".tmp"));
         script.run(1);
+    }
+
+    @Test
+    void aLargeFileIsForcedOnItsWayAndNeverAgainAfterAFailure() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        disk.createDirectories(DIRECTORY);
+        var file = new SnapshotTemporary(disk, DIRECTORY.resolve("large.tmp"), () -> {});
+        disk.faults((call, path) -> call == DiskCall.FORCE
+                ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
+                : Optional.empty());
+        file.append(ByteBuffer.allocate(SnapshotTemporary.FORCE_BYTES - 1));
+        assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
+        disk.faults(DiskFaults.NONE);
+        assertThatThrownBy(file::suspend).hasMessageContaining("earlier fsync");
+        assertThatThrownBy(() -> file.commitAs(DIRECTORY.resolve("large"))).hasMessageContaining("earlier fsync");
+        file.abort();
+        assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
     @Test
