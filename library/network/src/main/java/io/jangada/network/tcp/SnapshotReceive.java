@@ -28,6 +28,8 @@ final class SnapshotReceive implements Conversation {
      * Completing a snapshot reads all of it again, so it may take this many times the stall limit.
      */
     private static final int COMPLETION_STALLS_MAX = 10;
+    /** For each such part of a snapshot, completing it may take one more stall limit: 9 MB/s by default. */
+    private static final long COMPLETION_BYTES_PER_STALL = 256 << 20;
     private static final int ACKS_PER_STALL = 4;
 
     private final Connection connection;
@@ -119,14 +121,14 @@ final class SnapshotReceive implements Conversation {
         }
         ended = true;
         task(this::complete);
-        signLife(COMPLETION_STALLS_MAX * ACKS_PER_STALL);
+        signLife((COMPLETION_STALLS_MAX + totalBytes / COMPLETION_BYTES_PER_STALL) * ACKS_PER_STALL);
     }
 
     /**
      * Regularly tells the sender, which waits for the result, that this member is still working on
      * it.
      */
-    private void signLife(int times) {
+    private void signLife(long times) {
         ChannelTimers.schedule(connection.channel(), () -> {
             if (!over && times > 0) {
                 acknowledge(totalBytes);
