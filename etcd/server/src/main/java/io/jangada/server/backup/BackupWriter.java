@@ -17,7 +17,7 @@ import io.jangada.server.config.Versions;
 import io.jangada.wal.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.FileChannel;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -34,21 +34,26 @@ import java.util.function.LongSupplier;
 final class BackupWriter {
     /** The free disk space is checked after this many bytes of rows. */
     private static final long CHECK_BYTES = 4 << 20;
+    /** An fsync follows this many checks. Gigabytes of dirty pages would fill the member's memory, and hold up the log's fsyncs. */
+    private static final int CHECKS_PER_FORCE = 8;
 
     private final ReadView view;
     private final BooleanSupplier cancelled;
     private final LongSupplier freeBytes;
+    private final FileChannel file;
     private final BoltWriter out;
+    private long checkCount;
     private long lastRevision;
     /** The bytes of rows since the last check of the free space. */
     private long rowBytes = CHECK_BYTES;
 
     private BackupWriter(ReadView view, BooleanSupplier cancelled, LongSupplier freeBytes,
-            BoltWriter out) {
+            FileChannel file) throws IOException {
         this.view = view;
         this.cancelled = cancelled;
         this.freeBytes = freeBytes;
-        this.out = out;
+        this.file = file;
+        this.out = new BoltWriter(file);
     }
 
     /**
@@ -60,8 +65,8 @@ final class BackupWriter {
      * @throws IOException if the disk fails, or only the space that is reserved for the log is left
      */
     static long write(ReadView view, BooleanSupplier cancelled, LongSupplier freeBytes,
-            SeekableByteChannel file) throws IOException {
-        return new BackupWriter(view, cancelled, freeBytes, new BoltWriter(file)).write();
+            FileChannel file) throws IOException {
+        return new BackupWriter(view, cancelled, freeBytes, file).write();
     }
 
     private long write() throws IOException {
@@ -110,6 +115,9 @@ final class BackupWriter {
         if (rowBytes >= CHECK_BYTES) {
             rowBytes = 0;
             checkRoom();
+            if (++checkCount % CHECKS_PER_FORCE == 0) {
+                file.force(false);
+            }
         }
         out.put(key.asReadOnlyByteBuffer(), value.asReadOnlyByteBuffer());
     }

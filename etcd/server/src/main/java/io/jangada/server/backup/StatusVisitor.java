@@ -5,11 +5,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.bbolt.BoltVisitor;
+import io.netty.util.collection.LongObjectHashMap;
+import io.netty.util.collection.LongObjectMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.zip.CRC32C;
 
 /** Counts and hashes the rows of a database. */
@@ -19,10 +19,11 @@ final class StatusVisitor implements BoltVisitor {
             | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
+    private static final float LOAD_FACTOR = 0.75f;
 
     private final CRC32C hash = new CRC32C();
-    /** The 64-bit hashes of the existing keys. They need less memory than the keys, and suffice to distinguish ten million keys. */
-    private final Set<Long> keys = new HashSet<>();
+    /** The 64-bit hashes of the existing keys, which suffice to distinguish ten million. Those take 200 MB; a HashSet takes 630 MB. */
+    private final LongObjectMap<Boolean> keys = new LongObjectHashMap<>(LongObjectHashMap.DEFAULT_CAPACITY, LOAD_FACTOR);
     private String current = "";
     private String version = "";
     private long revision;
@@ -44,7 +45,7 @@ final class StatusVisitor implements BoltVisitor {
             if (key.remaining() > REVISION_BYTES) { // Only a tombstone has a longer key.
                 keys.remove(hashOfKey(value));
             } else {
-                keys.add(hashOfKey(value));
+                keys.put(hashOfKey(value), Boolean.TRUE);
             }
         } else if (current.equals(Buckets.META)
                 && StandardCharsets.UTF_8.decode(key.duplicate())
