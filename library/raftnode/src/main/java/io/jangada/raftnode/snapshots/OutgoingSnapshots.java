@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a group's newest snapshot to members that lag, and reports the results to the core. A set of files keeps the state machine's old
- * files on the disk, so it goes as soon as no member waits for it. Belongs to the node loop.
+ * files on the disk, so it goes as soon as no member waits for it. So does a large copy of a durable state. Belongs to the node
+ * loop.
  */
 final class OutgoingSnapshots {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
@@ -43,10 +45,12 @@ final class OutgoingSnapshots {
     private final Meters meters;
     private final SplittableRandom pauses;
     private final Map<Long, Offer> offers = new HashMap<>();
-    /** The members that were offered the newest set of files, and do not have it yet. */
+    /** The members that were offered the newest snapshot, and do not have it yet. */
     private final Set<Long> waiting = new HashSet<>();
     private long offerCount;
     private @Nullable SendableSnapshot newest;
+    /** Runs when no member waits for the newest snapshot any more; null if that snapshot stays. */
+    private @Nullable Runnable whenDelivered;
     private boolean isStreamWanted;
 
     OutgoingSnapshots(long group, GroupLoop loop, Supplier<Snapshots.Owner> owner, Network network,
@@ -77,12 +81,18 @@ final class OutgoingSnapshots {
             files.release();
         }
         newest = next;
+        whenDelivered = next instanceof OutgoingFiles ? () -> {} : null;
         waiting.clear();
         if (next instanceof OutgoingFiles files) {
             forgetWhenUnused(files);
         } else if (next != null) {
             isStreamWanted = false;
         }
+    }
+
+    /** Forgets the newest snapshot once all members that were offered it have it, and then runs {@code delete}. */
+    void dropWhenDelivered(Runnable delete) {
+        whenDelivered = delete;
     }
 
     /* A receiver keeps its part for the same time. */
@@ -124,14 +134,15 @@ final class OutgoingSnapshots {
             owner.get().reportSnapshot(peer, false);
             return;
         }
-        if (snapshot instanceof OutgoingFiles) {
+        boolean isTemporary = whenDelivered != null;
+        if (isTemporary) {
             waiting.add(peer);
         }
         Level level = isAgain
                 ? Level.DEBUG
                 : levels.of(Level.INFO, "sending snapshot", group);
         background.execute(() -> transfer(level, snapshot, message, delivered -> {
-            if (delivered && snapshot instanceof OutgoingFiles) {
+            if (delivered && isTemporary) {
                 loop.execute(() -> delivered(peer, snapshot));
             }
             report(peer, delivered, offer, pauseNanos);
@@ -162,8 +173,9 @@ final class OutgoingSnapshots {
         }
     }
 
-    private void delivered(long peer, SendableSnapshot files) {
-        if (files.equals(newest) && waiting.remove(peer) && waiting.isEmpty()) {
+    private void delivered(long peer, SendableSnapshot snapshot) {
+        if (snapshot.equals(newest) && waiting.remove(peer) && waiting.isEmpty()) {
+            Objects.requireNonNull(whenDelivered).run();
             replace(null);
         }
     }

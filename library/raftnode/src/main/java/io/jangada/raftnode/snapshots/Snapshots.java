@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshots implements SnapshotSource {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    /** Up to this size, a copy of a durable state stays on the disk after its transfer, in case another member needs it. */
+    private static final long SPARE_BYTES_MAX = 32 << 20;
 
     /** The operations of the group that its snapshots need. Any thread may call them. */
     public interface Owner {
@@ -197,12 +199,16 @@ public final class Snapshots implements SnapshotSource {
         firstIndex = index;
         incoming.releaseRefused();
         outgoing.retain(index - 1, peers.present());
-        if (!store.hasBefore(group, index - 1)) {
+        deleteBefore(index - 1);
+    }
+
+    private void deleteBefore(long index) {
+        if (!store.hasBefore(group, index)) {
             return;
         }
         fileWork.execute(() -> {
             try {
-                store.deleteBefore(group, index - 1);
+                store.deleteBefore(group, index);
             } catch (IOException e) {
                 LOGGER.log(Level.WARNING, "cannot delete old snapshots", e);
             }
@@ -378,6 +384,9 @@ public final class Snapshots implements SnapshotSource {
             loop.execute(() -> {
                 slots.release(group);
                 outgoing.replace(made);
+                if (isPersistent && target == null && made.bytes() > SPARE_BYTES_MAX) {
+                    outgoing.dropWhenDelivered(() -> deleteBefore(at.index() + 1));
+                }
                 writing = false;
                 fileFailed = false;
                 if (!isPersistent) {
