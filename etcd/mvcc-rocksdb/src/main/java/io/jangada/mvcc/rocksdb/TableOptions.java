@@ -20,6 +20,11 @@ final class TableOptions {
      */
     static final int FILES_BEFORE_MERGE = 8;
     /**
+     * The maximum size of the second level of CURRENT. Each merge of the first level rewrites all of it, for only a few MiB of short rows.
+     * RocksDB's default would hold millions of keys.
+     */
+    private static final long CURRENT_LEVEL_BYTES = 32L << 20;
+    /**
      * The maximum size of the second level of HISTORY. During a compaction, each merge of the first
      * level rewrites all of it. RocksDB also starts that merge when the first level has deletion
      * marks for half as many bytes (RocksDB: ComputeCompensatedSizes).
@@ -75,6 +80,7 @@ final class TableOptions {
             // The store's cache has most rows that are in memory. So a look-up that gets here would usually search them in vain.
             options.setMemtableWholeKeyFiltering(true)
                     .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_SHARE);
+            options.setMaxBytesForLevelBase(CURRENT_LEVEL_BYTES);
         }
         return options.setWriteBufferSize(limits.writeBuffersBytes() / 2)
                 .setLevelCompactionDynamicLevelBytes(true)
