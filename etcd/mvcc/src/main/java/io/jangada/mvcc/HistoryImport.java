@@ -34,6 +34,8 @@ public final class HistoryImport implements AutoCloseable {
     private boolean isHeld = true;
     private Batch pending = new Batch();
     private ChangeId last = ChangeId.NONE;
+    /** The revision of the first change that has replaced an imported put. */
+    private long firstReplacingRevision = Long.MAX_VALUE;
     private long historyBytes;
     private long leases;
     private boolean ended;
@@ -71,6 +73,9 @@ public final class HistoryImport implements AutoCloseable {
         Optional<Version> latest = reads().currentRow(key);
         Link link = latest.map(version -> version.link().next(id, NEVER))
                 .orElseGet(() -> Link.first(id));
+        if (link.previous().isPut()) {
+            firstReplacingRevision = Math.min(firstReplacingRevision, id.main());
+        }
         ByteString row = Version.encode(link, changed);
         pending.put(Table.CURRENT, key, Version.current(link, changed, row));
         pending.put(Table.HISTORY, id.row(), row);
@@ -205,14 +210,16 @@ public final class HistoryImport implements AutoCloseable {
         ended = true;
         flush();
         dropStrayLeaseKeys();
+        // The hashes rely on a finished compaction. If the source has left a replaced put behind, this store compacts again.
+        long finished = firstReplacingRevision < finishedCompactRevision ? NEVER : finishedCompactRevision;
         pending.put(Table.META, Rows.REVISION,
-                LiveBytes.row(revision, new Usage(historyBytes, leases), finishedCompactRevision));
+                LiveBytes.row(revision, new Usage(historyBytes, leases), finished));
         if (compactRevision > NEVER) {
             pending.put(Table.META, Rows.COMPACT_REVISION, Rows.number(compactRevision));
         }
-        if (finishedCompactRevision > NEVER) {
+        if (finished > NEVER) {
             pending.put(Table.META, Rows.FINISHED_COMPACT_REVISION,
-                    Rows.number(finishedCompactRevision));
+                    Rows.number(finished));
         }
         flush();
         release();

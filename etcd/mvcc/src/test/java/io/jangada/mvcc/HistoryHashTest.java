@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.MemoryBackend;
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,16 @@ final class HistoryHashTest {
     void nothingIsOlderThanTheFirstRevision() {
         fill();
         assertThat(hash(-1)).isEqualTo(crc(""));
+    }
+
+    @Test
+    void doesNotCountAPutThatTheSourceOfAnImportFailedToCompact() throws IOException {
+        fill();
+        try (ReadView source = store.view(); HistoryImport copy = store.importHistory()) {
+            source.history(copy::change);
+            copy.finish(5, 5, 5);
+        }
+        assertThat(hash(5)).isEqualTo(crc(PUT_AT_5));
     }
 
     private void fill() {
