@@ -130,6 +130,11 @@ public final class ReadView implements AutoCloseable {
         return reads.leaseKeysByPage(id);
     }
 
+    /** The first key of the lease {@code id} that is not less than {@code from}. */
+    public Optional<ByteString> firstLeaseKey(long id, ByteString from) {
+        return reads.firstLeaseKey(id, from);
+    }
+
     /** The owner's metadata stored under {@code name}. */
     public Optional<ByteString> meta(ByteString name) {
         return reads.meta(name);

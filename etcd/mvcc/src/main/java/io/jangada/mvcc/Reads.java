@@ -243,6 +243,13 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return () -> new LeaseKeys(reader, id);
     }
 
+    Optional<ByteString> firstLeaseKey(long id, ByteString from) {
+        ByteString lease = Rows.number(id);
+        try (Cursor rows = reader.cursor(Table.LEASE_KEYS, Rows.leaseKey(id, from), ByteOrder.prefixEnd(lease))) {
+            return rows.isValid() ? Optional.of(Rows.keyOfLeaseKey(rows.key())) : Optional.empty();
+        }
+    }
+
     Optional<ByteString> meta(ByteString name) {
         return reader.get(Table.META, Rows.ownerMeta(name));
     }
