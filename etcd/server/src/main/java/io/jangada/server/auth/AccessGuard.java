@@ -12,6 +12,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.Rules.Rule;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.error.EtcdError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -133,14 +134,23 @@ public final class AccessGuard implements ServerInterceptor {
     }
 
     Optional<EtcdError> refusal(AuthState state, Caller caller, Need need) {
-        // The keys are read only on demand: the role root needs none, and a lease may have very many.
-        return Decision.refusal(state, caller, need, id -> () -> leaseKeys(id).iterator());
+        // The keys are read only on demand: the role root needs none.
+        return Decision.refusal(state, caller, need, id -> () -> decidingKeys(id, state, caller).iterator());
     }
 
-    private List<ByteString> leaseKeys(long id) {
+    /* A lease may have millions of keys, and this runs on an event loop. So one key stands for all that follow it in the same permitted
+     * range. The number of reads then depends only on the user's permissions. */
+    List<ByteString> decidingKeys(long lease, AuthState state, Caller caller) {
+        Optional<Grants> grants = state.grants(caller.user());
+        List<ByteString> keys = new ArrayList<>();
         try (ReadView view = store.view()) {
-            return view.leaseKeys(id);
+            Optional<ByteString> next = view.firstLeaseKey(lease, ByteString.EMPTY);
+            while (next.isPresent()) {
+                keys.add(next.get());
+                next = grants.flatMap(own -> own.firstLossAfter(keys.getLast())).flatMap(from -> view.firstLeaseKey(lease, from));
+            }
         }
+        return keys;
     }
 
     Tokens.Named resolve(Credential credential, AuthState state) {

@@ -4,6 +4,8 @@ package io.jangada.server.auth;
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Permission;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The sum of the permissions of a user's roles. Immutable.
@@ -27,6 +29,11 @@ record Grants(boolean isRoot, KeyRanges readable, KeyRanges writable) {
             case READWRITE -> true;
             case UNRECOGNIZED -> false;
         }).toList();
+    }
+
+    /** The first key after {@code key} that lacks one of the permissions of {@code key}. */
+    Optional<ByteString> firstLossAfter(ByteString key) {
+        return Stream.of(readable, writable).flatMap(keys -> keys.firstGapAfter(key).stream()).min(ByteString.unsignedLexicographicalComparator());
     }
 
     boolean permits(Need.Mode mode, ByteString key, ByteString rangeEnd) {

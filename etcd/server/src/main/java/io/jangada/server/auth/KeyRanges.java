@@ -6,6 +6,7 @@ import io.jangada.api.auth.Permission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A set of permitted keys. It consists of sorted, disjoint intervals; adjacent ones are merged. So a range is in the set if and only if one
@@ -60,16 +61,27 @@ final class KeyRanges {
     /** Whether the set contains all keys that a request with {@code key} and {@code rangeEnd} names. */
     boolean covers(ByteString key, ByteString rangeEnd) {
         Interval asked = Interval.of(key, rangeEnd);
+        int begun = countBegunAt(asked.begin);
+        return begun > 0 && merged.get(begun - 1).reaches(asked.end);
+    }
+
+    /** The first key after {@code key} that is not in the set; empty if there is none, or if {@code key} is not in the set itself. */
+    Optional<ByteString> firstGapAfter(ByteString key) {
+        int begun = countBegunAt(key);
+        return begun == 0 ? Optional.empty() : Optional.of(merged.get(begun - 1).end).filter(end -> ORDER.compare(key, end) < 0);
+    }
+
+    private int countBegunAt(ByteString key) {
         int low = 0;
         int high = merged.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (ORDER.compare(merged.get(middle).begin, asked.begin) <= 0) {
+            if (ORDER.compare(merged.get(middle).begin, key) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
-        return low > 0 && merged.get(low - 1).reaches(asked.end);
+        return low;
     }
 }

@@ -115,8 +115,8 @@ final class GuardFixture implements AutoCloseable, Barrier {
         effects.forEach(Runnable::run);
     }
 
-    /** Attaches only {@code key} to the lease {@link Places#LEASE}. */
-    void attach(ByteString key) {
+    /** Attaches only {@code keys} to the lease {@link Places#LEASE}. */
+    void attach(ByteString... keys) {
         ApplyBatch batch = store.beginBatch();
         WriteTxn txn = batch.begin();
         if (txn.lease(Places.LEASE).isPresent()) {
@@ -125,7 +125,9 @@ final class GuardFixture implements AutoCloseable, Barrier {
         txn.commit();
         txn = batch.begin();
         txn.grantLease(Places.LEASE, 60);
-        txn.put(key, ByteString.EMPTY, Places.LEASE);
+        for (ByteString key : keys) {
+            txn.put(key, ByteString.EMPTY, Places.LEASE);
+        }
         txn.commit();
         batch.commit();
     }
