@@ -2,14 +2,12 @@
 package io.jangada.server.internal.scheduler;
 
 import io.grpc.MethodDescriptor;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A ticket of the {@link Scheduler}, whose lock guards the fields. */
-final class Call implements Ticket {
+final class Call extends Chain.Link<Call> implements Ticket {
     /** A client that moves fewer bytes makes no progress. Otherwise it could keep a turn for ever, with a byte now and then. */
     private static final int PROGRESS_BYTES_MIN = 4 << 10;
 
@@ -17,7 +15,7 @@ final class Call implements Ticket {
     final Client.Connection connection;
     final Runnable onRefusal;
     /** The turns that have not ended, and the claims that wait. */
-    final Set<Claim> claims = new LinkedHashSet<>(4);
+    final Chain<Claim> claims = new Chain<>();
     final long[] used = new long[Lane.COUNT];
     /** The last turn that the service has got or resized for a response; null if it has ended. */
     @Nullable

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A turn, or the wish for one. The scheduler's lock guards its fields. */
-final class Claim implements Turn {
+final class Claim extends Chain.Link<Claim> implements Turn {
     final Call call;
     final Lane lane;
     long amount;

@@ -2,9 +2,7 @@
 package io.jangada.server.internal.scheduler;
 
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** The connections and counts of one client. The scheduler's lock guards it. */
 final class Client {
@@ -26,7 +24,7 @@ final class Client {
         final Client client;
         final Object key;
         /** The oldest first. */
-        final Set<Call> calls = new LinkedHashSet<>();
+        final Chain<Call> calls = new Chain<>();
         final long[] used = new long[Lane.COUNT];
 
         Connection(Client client, Object key) {

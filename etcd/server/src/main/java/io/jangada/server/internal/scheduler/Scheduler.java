@@ -283,7 +283,7 @@ public final class Scheduler {
 
     /* The waits end first. Otherwise the call would get the memory that it frees. */
     private void remove(Call call) {
-        List<Claim> claims = call.claims.isEmpty() ? List.of() : List.copyOf(call.claims);
+        List<Claim> claims = call.claims.toList();
         for (Claim claim : claims) {
             if (claim.wait != null) {
                 queue(claim.lane).remove(claim, nanos.getAsLong());

@@ -20,7 +20,7 @@ final class Victims {
         Client client = heaviest(clients.all(), one -> one.used[index]);
         Client.Connection connection = heaviest(client.connections.values(),
                 one -> one.used[index]);
-        return connection.calls.stream().filter(call -> call.used[index] > 0)
+        return connection.calls.toList().stream().filter(call -> call.used[index] > 0)
                 .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList()
                 .reversed();
     }
@@ -45,7 +45,7 @@ final class Victims {
                 .sorted(Comparator.comparingLong(client -> -client.used[index]))
                 .flatMap(client -> client.connections.values().stream())
                 .filter(connection -> connection.used[index] > 0)
-                .flatMap(connection -> connection.calls.stream())
+                .flatMap(connection -> connection.calls.toList().stream())
                 .filter(call -> call.used[index] > 0 && call.stalledTicks() > 0).toList();
     }
 }
