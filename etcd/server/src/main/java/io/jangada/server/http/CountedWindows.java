@@ -17,9 +17,9 @@ import java.util.Set;
  */
 final class CountedWindows extends ForwardingFlow {
     /** The streams whose answer is complete, or is a long answer. Other streams, such as watches, handle slow clients themselves. */
-    private final Set<Http2Stream> watched = new HashSet<>();
+    private final Map<Integer, Http2Stream> watched = new HashMap<>();
     /** The streams whose window has grown since the last check. The connection's own window counts as a stream. */
-    private final Set<Http2Stream> extended = new HashSet<>();
+    private final Set<Integer> extended = new HashSet<>();
     /** The answers that waited at the last check, with the rest of their window. */
     private Map<Http2Stream, Integer> waited = Map.of();
     /** The rest of the connection's window at the last check. */
@@ -33,15 +33,15 @@ final class CountedWindows extends ForwardingFlow {
     static CountedWindows of(Http2ConnectionEncoder encoder) {
         CountedWindows windows = new CountedWindows(encoder);
         windows.install(closed -> {
-            windows.watched.remove(closed);
-            windows.extended.remove(closed);
+            windows.watched.remove(closed.id());
+            windows.extended.remove(closed.id());
         });
         return windows;
     }
 
     /** From now on, {@link #stalled} reports {@code stream} if the client does not read it. */
     void watch(Http2Stream stream) {
-        watched.add(stream);
+        watched.put(stream.id(), stream);
     }
 
     /**
@@ -50,16 +50,16 @@ final class CountedWindows extends ForwardingFlow {
      */
     List<Http2Stream> stalled() {
         Map<Http2Stream, Integer> waiting = new HashMap<>();
-        watched.stream().filter(this::hasFlowControlled)
+        watched.values().stream().filter(this::hasFlowControlled)
                 .forEach(stream -> waiting.put(stream, windowSize(stream)));
         Http2Stream connection = encoder().connection().connectionStream();
-        boolean hasConnectionMoved = extended.contains(connection)
+        boolean hasConnectionMoved = extended.contains(connection.id())
                 || windowSize(connection) != connectionWindowBytes;
         connectionWindowBytes = windowSize(connection);
         List<Http2Stream> stalled = waiting.entrySet().stream()
                 .filter(now -> now.getValue().equals(waited.get(now.getKey())))
                 .map(Map.Entry::getKey)
-                .filter(stream -> !extended.contains(stream)
+                .filter(stream -> !extended.contains(stream.id())
                         && !(hasConnectionMoved && windowSize(stream) > 0))
                 .toList();
         waited = waiting;
@@ -76,7 +76,7 @@ final class CountedWindows extends ForwardingFlow {
 
     @Override
     public void incrementWindowSize(Http2Stream stream, int delta) throws Http2Exception {
-        extended.add(stream);
+        extended.add(stream.id());
         super.incrementWindowSize(stream, delta);
     }
 

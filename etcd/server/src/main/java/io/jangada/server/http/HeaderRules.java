@@ -10,8 +10,11 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Headers.PseudoHeaderName;
 import io.netty.util.AsciiString;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Resets a stream whose headers are malformed (RFC 9113, 8.2), and leaves the other streams alone. Like etcd, it accepts blanks around a
@@ -35,10 +38,10 @@ final class HeaderRules extends Http2FrameListenerDecorator {
     public void onHeadersRead(ChannelHandlerContext context, int stream, Http2Headers headers,
             int dependency, short weight, boolean isExclusive, int padding, boolean isLast)
             throws Http2Exception {
+        Set<PseudoHeaderName> seen = EnumSet.noneOf(PseudoHeaderName.class);
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             AsciiString value = AsciiString.of(header.getValue());
-            if (!isAllowed(AsciiString.of(header.getKey()), headers)
-                    || hasControlCharacter(value)) {
+            if (!isAllowed(AsciiString.of(header.getKey()), value, seen) || hasControlCharacter(value)) {
                 throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR,
                         "malformed header");
             }
@@ -50,15 +53,22 @@ final class HeaderRules extends Http2FrameListenerDecorator {
                 isLast);
     }
 
-    private static boolean isAllowed(AsciiString name, Http2Headers all) {
-        if (Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(name)) {
-            var values = all.valueIterator(name);
-            return Http2Headers.PseudoHeaderName.isPseudoHeader(name) && !values.next().isEmpty()
-                    && !values.hasNext();
+    private static boolean isAllowed(AsciiString name, AsciiString value, Set<PseudoHeaderName> seen) {
+        if (PseudoHeaderName.hasPseudoHeaderFormat(name)) {
+            PseudoHeaderName known = PseudoHeaderName.getPseudoHeader(name);
+            return known != null && !value.isEmpty() && seen.add(known);
         }
-        return !name.isEmpty() && HttpHeaderValidationUtil.validateToken(name) < 0
-                && name.equals(name.toLowerCase())
-                && !name.equals(HttpHeaderNames.CONNECTION);
+        return isLowerCaseToken(name) && !name.equals(HttpHeaderNames.CONNECTION);
+    }
+
+    private static boolean isLowerCaseToken(AsciiString name) {
+        byte[] bytes = name.array();
+        for (int i = name.arrayOffset(), end = i + name.length(); i < end; i++) {
+            if ((bytes[i] < 'a' || bytes[i] > 'z') && bytes[i] != '-') { // Few names have another character.
+                return HttpHeaderValidationUtil.validateToken(name) < 0 && name.equals(name.toLowerCase());
+            }
+        }
+        return !name.isEmpty();
     }
 
     private static boolean hasControlCharacter(AsciiString value) {

@@ -103,7 +103,10 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
                 at += passed;
                 continue;
             }
-            head.put(bytes.getByte(at++));
+            int taken = Math.min(head.remaining(), bytes.writerIndex() - at);
+            bytes.getBytes(at, head.array(), head.position(), taken);
+            head.position(head.position() + taken);
+            at += taken;
             if (!head.hasRemaining()) {
                 head.clear();
                 fits &= frame();

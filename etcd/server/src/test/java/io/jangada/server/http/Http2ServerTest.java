@@ -36,8 +36,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -79,6 +81,7 @@ class Http2ServerTest {
     private int wanted = Integer.MAX_VALUE;
     private boolean reads = true;
     private boolean fails;
+    private int receivedBytes;
 
     private record Served(ServerCall<BytesValue, BytesValue> call, Context context) {}
 
@@ -454,6 +457,59 @@ class Http2ServerTest {
         assertThat(server.outboundMessages()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 4096, 9", "100, 0, 5000", "65535, 0, 16376", "65535, 4096, 16377"})
+    void shortAnswersKeepToTheClientsSettings(int windowBytes, int tableBytes, int valueBytes) {
+        announce(new Http2Settings().initialWindowSize(windowBytes).headerTableSize(tableBytes));
+        IntStream.range(0, 20).forEach(i -> answer(2 * i + 1, valueBytes));
+        assertThat(frames).hasSize(20).containsOnly("end 0 null");
+        assertThat(receivedBytes).isEqualTo(20 * message(valueBytes).readableBytes());
+        assertThat(events).doesNotContain("cancel");
+    }
+
+    @Test
+    void shortAnswerThatTheClientDoesNotReadIsDropped() {
+        reads = false;
+        announce(new Http2Settings().initialWindowSize(10));
+        answer(1, 5_000);
+        pass(MINUTE);
+        pass(MINUTE);
+        assertThat(frames).singleElement().asString().startsWith("reset");
+        assertThat(events).endsWith("cancel");
+    }
+
+    @Test
+    void shortAnswerWhoseHeadersCannotBeEncodedEndsOnlyItsCall() throws Http2Exception {
+        server.pipeline().get(Http2Codec.class).encoder().configuration().headersConfiguration().maxHeaderListSize(10);
+        answer(1, 5_000);
+        assertThat(frames).containsExactly("reset 1");
+        assertThat(server.isOpen()).isTrue();
+    }
+
+    @Test
+    void answeredCallLeavesNoTimer() {
+        begin(1, headers(RANGE).set("grpc-timeout", "1S"));
+        calls.getFirst().call.close(Status.OK, new Metadata());
+        exchange();
+        pass(MINUTE);
+        assertThat(frames).containsExactly("end 0 null");
+    }
+
+    private void announce(Http2Settings settings) {
+        var ignored = codec.encoder().writeSettings(context, settings, context.newPromise());
+        exchange();
+    }
+
+    private void answer(int stream, int valueBytes) {
+        begin(stream, headers(RANGE));
+        send(stream, message(0), true);
+        var call = calls.getLast().call;
+        call.sendHeaders(new Metadata());
+        call.sendMessage(value(valueBytes));
+        call.close(Status.OK, new Metadata());
+        exchange();
+    }
+
     private ServerCall.Listener<BytesValue> serve(ServerCall<BytesValue, BytesValue> call) {
         calls.add(new Served(call, Context.current()));
         call.request(wanted);
@@ -579,6 +635,7 @@ class Http2ServerTest {
         @Override
         public int onDataRead(ChannelHandlerContext ignored, int stream, ByteBuf data, int padding,
                 boolean isLast) {
+            receivedBytes += data.readableBytes();
             return reads ? data.readableBytes() : 0;
         }
 

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between gRPC's metadata and the headers of HTTP/2 (gRPC: doc/PROTOCOL-HTTP2.md). Pure functions. */
 public final class CallHeaders {
@@ -28,10 +27,11 @@ public final class CallHeaders {
     static final AsciiString ACCEPTED_ENCODINGS = AsciiString.cached("grpc-accept-encoding");
     static final String GZIP = "gzip";
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
-    private static final Http2Headers PLAIN_HEAD = newHead(HttpResponseStatus.OK);
-    private static final Http2Headers PLAIN_END = new DefaultHttp2Headers().set(STATUS,
+    static final Http2Headers PLAIN_HEAD = newHead(HttpResponseStatus.OK);
+    static final Http2Headers PLAIN_END = new DefaultHttp2Headers().set(STATUS,
             AsciiString.cached("0"));
-    private static final Pattern DURATION = Pattern.compile("([+-]?[0-9]{1,18})([HMSmun])");
+    /** So many digits always fit into a long. */
+    private static final int DIGITS_MAX = 18;
 
     private CallHeaders() {}
 
@@ -43,19 +43,33 @@ public final class CallHeaders {
 
     /** The nanoseconds in the value of a header {@code grpc-timeout}; empty if it is malformed (grpc-gateway: timeoutDecode). */
     public static OptionalLong timeoutNanos(CharSequence text) {
-        Matcher parts = DURATION.matcher(text);
-        if (!parts.matches()) {
+        int end = text.length() - 1;
+        int start = end > 0 && (text.charAt(0) == '+' || text.charAt(0) == '-') ? 1 : 0;
+        TimeUnit unit = end > start && end - start <= DIGITS_MAX ? unit(text.charAt(end)) : null;
+        if (unit == null) {
             return OptionalLong.empty();
         }
-        TimeUnit unit = switch (parts.group(2)) {
-            case "H" -> TimeUnit.HOURS;
-            case "M" -> TimeUnit.MINUTES;
-            case "S" -> TimeUnit.SECONDS;
-            case "m" -> TimeUnit.MILLISECONDS;
-            case "u" -> TimeUnit.MICROSECONDS;
-            default -> TimeUnit.NANOSECONDS;
+        long count = 0;
+        for (int i = start; i < end; i++) {
+            char digit = text.charAt(i);
+            if (digit < '0' || digit > '9') {
+                return OptionalLong.empty();
+            }
+            count = 10 * count + (digit - '0');
+        }
+        return OptionalLong.of(unit.toNanos(text.charAt(0) == '-' ? -count : count));
+    }
+
+    private static @Nullable TimeUnit unit(char letter) {
+        return switch (letter) {
+            case 'H' -> TimeUnit.HOURS;
+            case 'M' -> TimeUnit.MINUTES;
+            case 'S' -> TimeUnit.SECONDS;
+            case 'm' -> TimeUnit.MILLISECONDS;
+            case 'u' -> TimeUnit.MICROSECONDS;
+            case 'n' -> TimeUnit.NANOSECONDS;
+            default -> null;
         };
-        return OptionalLong.of(unit.toNanos(Long.parseLong(parts.group(1))));
     }
 
     /**
@@ -98,19 +112,26 @@ public final class CallHeaders {
 
     /** The headers that begin an answer. Do not change them. */
     static Http2Headers head(Metadata metadata, boolean isGzip) {
-        if (isGzip) {
-            return add(newHead(HttpResponseStatus.OK), metadata).set(ENCODING, GZIP);
+        if (isPlainHead(metadata, isGzip)) {
+            return PLAIN_HEAD;
         }
-        return InternalMetadata.headerCount(metadata) == 0
-                ? PLAIN_HEAD
-                : add(newHead(HttpResponseStatus.OK), metadata);
+        Http2Headers head = add(newHead(HttpResponseStatus.OK), metadata);
+        return isGzip ? head.set(ENCODING, GZIP) : head;
+    }
+
+    static boolean isPlainHead(Metadata metadata, boolean isGzip) {
+        return !isGzip && InternalMetadata.headerCount(metadata) == 0;
     }
 
     /** The headers that end an answer. Do not change them. */
     static Http2Headers end(Status status, Metadata trailers) {
-        return status.isOk() && InternalMetadata.headerCount(trailers) == 0
+        return isPlainEnd(status, trailers)
                 ? PLAIN_END
                 : addEnd(new DefaultHttp2Headers(), status, trailers);
+    }
+
+    static boolean isPlainEnd(Status status, Metadata trailers) {
+        return status.isOk() && InternalMetadata.headerCount(trailers) == 0;
     }
 
     /** The headers of an answer that has nothing but its end. */

@@ -1,15 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport;
 
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What the headers of a call ask for.
@@ -45,12 +42,5 @@ record CallRequest(String method, Metadata metadata, OptionalLong timeoutNanos, 
                 encoding.equals(CallHeaders.GZIP),
                 headers.get(CallHeaders.ACCEPTED_ENCODINGS, "").toString()
                         .contains(CallHeaders.GZIP));
-    }
-
-    /** A new context for the call. {@code loop} cancels it at the deadline. */
-    Context.CancellableContext lifetime(Context root, ScheduledExecutorService loop) {
-        return timeoutNanos.isEmpty()
-                ? root.withCancellation()
-                : root.withDeadlineAfter(timeoutNanos.getAsLong(), TimeUnit.NANOSECONDS, loop);
     }
 }

@@ -10,6 +10,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -83,6 +84,18 @@ final class Frames {
     void end(Http2Stream stream, Http2Headers trailers, ChannelFutureListener written) {
         var ignored = codec.encoder().writeHeaders(context, stream.id(), trailers, 0, true,
                 context.newPromise().addListener(written));
+        flushSoon();
+    }
+
+    /** Writes a {@link ShortAnswer}. {@code written} runs before Netty closes the stream. */
+    void whole(Http2Stream stream, ByteBuf message, ChannelFutureListener written) {
+        ChannelPromise promise = context.newPromise().addListener((ChannelFuture done) -> {
+            written.operationComplete(done);
+            if (!done.isSuccess()) {
+                codec.onError(context, true, done.cause());
+            }
+        });
+        codec.encoder().flowController().addFlowControlled(stream, new ShortAnswer(codec, stream, message, promise));
         flushSoon();
     }
 

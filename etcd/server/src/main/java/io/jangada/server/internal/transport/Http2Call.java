@@ -7,7 +7,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
 import io.netty.buffer.ByteBuf;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches
  * the loop as a single task, when the service closes the call.
  */
-final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
+final class Http2Call<A, B> extends ServedCall<A, B>  {
     private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
     /** An estimate of the objects with which a message waits in Netty. They outweigh a tiny message. */
@@ -49,6 +48,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
     private @Nullable Http2Headers heldHead;
     private @Nullable B heldMessage;
     private @Nullable LongAnswer longAnswer;
+    private boolean hasPlainHead;
     private boolean isGzip;
     private boolean compresses = true;
     private int sent;
@@ -60,7 +60,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
             CallRequest request) {
         super(method, connection.attributes(), connection.frames().loop(),
                 connection.services().tracer(method.getMethodDescriptor(), request.metadata()),
-                request.lifetime(connection.services().root(), connection.frames().loop()));
+                connection.services().root());
         this.connection = connection;
         this.frames = connection.frames();
         this.stream = stream;
@@ -95,6 +95,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         Http2Headers head = CallHeaders.head(metadata, isGzip);
         if (getMethodDescriptor().getType().serverSendsOneMessage()) {
             heldHead = head;
+            hasPlainHead = CallHeaders.isPlainHead(metadata, isGzip);
         } else if (isOpen()) {
             write(Unpooled.EMPTY_BUFFER, () -> frames.head(stream, head));
         }
@@ -175,6 +176,10 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         }
         write(encoded == null ? Unpooled.EMPTY_BUFFER : encoded.data, () -> {
             isEnding = true;
+            if (encoded != null && isShort(encoded.data, status, trailers)) {
+                writeShort(encoded.data);
+                return;
+            }
             if (heldHead != null) {
                 frames.head(stream, heldHead);
             }
@@ -189,10 +194,24 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
         });
     }
 
+    private boolean isShort(ByteBuf data, Status status, Metadata trailers) {
+        return hasPlainHead && CallHeaders.isPlainEnd(status, trailers) && data.readableBytes() <= ShortAnswer.BYTES_MAX;
+    }
+
+    /* The end of the call also ends the message's turn. */
+    private void writeShort(ByteBuf data) {
+        int bytes = data.readableBytes();
+        connection.watchForStall(stream);
+        frames.whole(stream, data, written -> {
+            ticket().sent(written.isSuccess() ? bytes : 0);
+            endWritten(Status.OK, written.isSuccess());
+        });
+    }
+
     private void beginLong(LongAnswer answer, Runnable end) {
         tracer().outboundMessage(sent++);
         tracer().outboundWireSize(answer.bytes());
-        connection.longAnswerBegins(stream);
+        connection.watchForStall(stream);
         new AnswerParts(frames, stream, ticket(), answer, end).begin();
     }
 
@@ -201,13 +220,15 @@ final class Http2Call<A, B> extends ServedCall<A, B> implements AnswerStream.Tra
                 stream.isHeadersSent()
                         ? CallHeaders.end(status, trailers)
                         : CallHeaders.onlyEnd(HttpResponseStatus.OK, status, trailers),
-                written -> {
-                    if (written.isSuccess()) {
-                        completed(status);
-                    } else {
-                        cancelled(Status.CANCELLED);
-                    }
-                });
+                written -> endWritten(status, written.isSuccess()));
+    }
+
+    private void endWritten(Status status, boolean isSuccess) {
+        if (isSuccess) {
+            completed(status);
+        } else {
+            cancelled(Status.CANCELLED);
+        }
     }
 
     /* A status would wait behind the data that the client has not read, and nothing counts their memory any more. */

@@ -6,7 +6,6 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.CertificateUser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,10 +34,10 @@ public final class Http2Calls extends Http2FrameAdapter {
     private final Attributes attributes;
     private final Services services;
     private final int messageBytesMax;
-    private final Consumer<Http2Stream> onLongAnswer;
+    private final Consumer<Http2Stream> onAnswer;
 
     private Http2Calls(ChannelHandlerContext context, Services services, int messageBytesMax,
-            Consumer<Http2Stream> onLongAnswer) {
+            Consumer<Http2Stream> onAnswer) {
         var codec = (Http2ConnectionHandler) context.handler();
         this.connection = codec.connection();
         this.callKey = connection.newKey();
@@ -46,18 +45,18 @@ public final class Http2Calls extends Http2FrameAdapter {
         this.attributes = attributes(context.channel());
         this.services = services;
         this.messageBytesMax = messageBytesMax;
-        this.onLongAnswer = onLongAnswer;
+        this.onAnswer = onAnswer;
     }
 
     /**
      * Serves {@code services} on a connection. Call it before the first frame is read, and before other listeners are added.
      *
      * @param context that of the connection's {@link Http2ConnectionHandler}
-     * @param onLongAnswer receives each stream on which a long answer begins
+     * @param onAnswer receives each stream whose client must now read the answer
      */
     public static void addTo(ChannelHandlerContext context, Services services, int messageBytesMax,
-            Consumer<Http2Stream> onLongAnswer) {
-        Http2Calls calls = new Http2Calls(context, services, messageBytesMax, onLongAnswer);
+            Consumer<Http2Stream> onAnswer) {
+        Http2Calls calls = new Http2Calls(context, services, messageBytesMax, onAnswer);
         ((Http2ConnectionHandler) context.handler()).decoder().frameListener(calls);
         calls.connection.addListener(new Http2ConnectionAdapter() {
             @Override
@@ -104,9 +103,8 @@ public final class Http2Calls extends Http2FrameAdapter {
                 Http2Call<?, ?> call = new Http2Call<>(this, stream,
                         services.method(request.method()), request);
                 stream.setProperty(callKey, call);
-                call.start(request.metadata(),
-                        ClientChannel.openCall(frames.channel(), request.metadata(), call::refused),
-                        context -> context.withValue(AnswerStream.TRANSPORT, call));
+                call.start(request.metadata(), request.timeoutNanos(),
+                        ClientChannel.openCall(frames.channel(), request.metadata(), call::refused));
             } catch (StatusException malformed) {
                 refuse(stream, HttpResponseStatus.OK, malformed.getStatus());
             }
@@ -145,7 +143,7 @@ public final class Http2Calls extends Http2FrameAdapter {
         return messageBytesMax;
     }
 
-    void longAnswerBegins(Http2Stream stream) {
-        onLongAnswer.accept(stream);
+    void watchForStall(Http2Stream stream) {
+        onAnswer.accept(stream);
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.server.internal.transport;
 
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
-import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -11,7 +10,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
@@ -20,7 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller uses this class on the loop. It owns the ticket, and closes it after the last byte.
  */
-public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStream.Transport {
+public final class LocalCall<A, B> extends ServedCall<A, B>  {
     /** A method's only response is printed as a whole if its encoding is no longer. */
     private static final int WHOLE_BYTES_MAX = 64 << 10;
 
@@ -70,11 +68,8 @@ public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStr
      */
     public record Origin(Channel channel, Metadata metadata, long timeoutNanos, Ticket ticket,
             Requests requests, JsonSink sink) {
-        private Context.CancellableContext lifetime(Context root) {
-            return timeoutNanos == 0
-                    ? root.withCancellation()
-                    : root.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS,
-                            channel.eventLoop());
+        private OptionalLong timeout() {
+            return timeoutNanos == 0 ? OptionalLong.empty() : OptionalLong.of(timeoutNanos);
         }
     }
 
@@ -85,7 +80,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStr
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress())
                         .build(),
                 origin.channel.eventLoop(), services.tracer(callersMethod, origin.metadata),
-                origin.lifetime(services.root()));
+                ConsoleCertificate.told(services.root(), origin.metadata));
         this.callersMethod = callersMethod;
         this.loop = origin.channel.eventLoop();
         this.requests = origin.requests;
@@ -97,9 +92,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> implements AnswerStr
             MethodDescriptor<Message, Message> method, Origin origin) {
         LocalCall<?, ?> call = new LocalCall<>(services,
                 services.method(method.getFullMethodName()), method, origin);
-        call.start(origin.metadata, origin.ticket,
-                context -> ConsoleCertificate.told(context, origin.metadata)
-                        .withValue(AnswerStream.TRANSPORT, call));
+        call.start(origin.metadata, origin.timeout(), origin.ticket);
         return call;
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -12,6 +14,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,12 +28,17 @@ import java.util.zip.GZIPOutputStream;
  */
 final class Messages {
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
+    /** On the way to a stream, protobuf would put such a message into a new array anyway. */
+    private static final int SMALL_BYTES_MAX = CodedOutputStream.DEFAULT_BUFFER_SIZE;
 
     private Messages() {}
 
     /** The message with its prefix. The caller releases the buffer. */
     static <T> ByteBuf encode(MethodDescriptor.Marshaller<T> marshaller, T message, boolean isGzip,
             ByteBufAllocator allocator) {
+        if (!isGzip && message instanceof MessageLite known && known.getSerializedSize() <= SMALL_BYTES_MAX) {
+            return encodeSmall(known, allocator);
+        }
         try (InputStream encoded = marshaller.stream(message)) {
             ByteBuf buffer = allocator.buffer(PREFIX_BYTES + encoded.available())
                     .writeBoolean(isGzip).writeInt(0);
@@ -45,6 +53,17 @@ final class Messages {
         } catch (IOException impossible) {
             throw new UncheckedIOException("encoding into memory", impossible);
         }
+    }
+
+    private static ByteBuf encodeSmall(MessageLite message, ByteBufAllocator allocator) {
+        int bytes = PREFIX_BYTES + message.getSerializedSize();
+        ByteBuf buffer = new UnpooledHeapByteBuf(allocator, bytes, bytes);
+        try {
+            message.writeTo(CodedOutputStream.newInstance(buffer.array(), PREFIX_BYTES, bytes - PREFIX_BYTES));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("encoding into memory", impossible);
+        }
+        return buffer.setInt(1, bytes - PREFIX_BYTES).writerIndex(bytes);
     }
 
     /** Decodes a message without its prefix. */

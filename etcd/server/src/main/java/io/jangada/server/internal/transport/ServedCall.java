@@ -11,12 +11,15 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Ticket;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * {@code onComplete} or {@code onCancel}. The service may call the methods of {@link ServerCall} on any thread. What it sends always goes
  * through the loop's queue. So it stays in order, and no event runs inside another.
  */
-abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Call, LocalCall {
+abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements AnswerStream.Transport permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
@@ -38,12 +41,13 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
 
     private final ServerMethodDefinition<A, B> method;
     private final Attributes attributes;
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
     private final ServerStreamTracer tracer;
     private final Context.CancellableContext lifetime;
     /** Written before the service is called; read by any thread. */
     private Ticket ticket = Ticket.UNSCHEDULED;
     private Context context;
+    private @Nullable Future<?> deadline;
     private ServerCall.Listener<A> service = new ServerCall.Listener<>() {};
     /** The number of requests that the service has asked for, and not got yet. */
     private long wanted;
@@ -57,15 +61,15 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
     /** Written by the loop; read by any thread. */
     private volatile boolean isCancelled;
 
-    /** The call cancels {@code lifetime} when it is over, and expires with its deadline. */
-    ServedCall(ServerMethodDefinition<A, B> method, Attributes attributes, Executor loop,
+    /** The call's context descends from {@code parent}, and is cancelled when the call is over. */
+    ServedCall(ServerMethodDefinition<A, B> method, Attributes attributes, ScheduledExecutorService loop,
             ServerStreamTracer tracer,
-            Context.CancellableContext lifetime) {
+            Context parent) {
         this.method = method;
         this.attributes = attributes;
         this.loop = loop;
         this.tracer = tracer;
-        this.lifetime = lifetime;
+        this.lifetime = parent.withCancellation();
         this.context = lifetime;
     }
 
@@ -88,12 +92,12 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
     /** Frees what the call holds, which is over. */
     abstract void release();
 
-    /** Calls the service. {@code values} adds to its context. */
-    final void start(Metadata headers, Ticket own, UnaryOperator<Context> values) {
+    /** Calls the service. {@code timeoutNanos} is empty for a call without a deadline. */
+    final void start(Metadata headers, OptionalLong timeoutNanos, Ticket own) {
         ticket = own;
-        context = values.apply(lifetime.withValue(Ticket.KEY, own));
+        context = lifetime.withValues(Ticket.KEY, own, AnswerStream.TRANSPORT, this);
         tracer.serverCallStarted(new TracedCall());
-        if (lifetime.isCancelled()) {
+        if (timeoutNanos.isPresent() && timeoutNanos.getAsLong() <= 0) {
             fail(EXPIRED);
             return;
         }
@@ -101,12 +105,8 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
             fail(EtcdError.TOO_MANY_REQUESTS.status());
             return;
         }
-        if (lifetime.getDeadline() != null) {
-            lifetime.addListener(ended -> {
-                if (!isOver) {
-                    expire();
-                }
-            }, Runnable::run);
+        if (timeoutNanos.isPresent()) {
+            deadline = loop.schedule(this::expire, timeoutNanos.getAsLong(), TimeUnit.NANOSECONDS);
         }
         run(() -> {
             service = method.getServerCallHandler().startCall(this, headers);
@@ -201,6 +201,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> permits Http2Cal
 
     private void end(Status status, Runnable lastEvent) {
         isOver = true;
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
         release();
         tracer.streamClosed(status);
         try (lifetime) {
