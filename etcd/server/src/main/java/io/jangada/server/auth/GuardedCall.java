@@ -76,11 +76,21 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         synchronized (this) {
             service = started;
         }
-        if (rule.holds() == Holds.WHILE_WAITING || (rule.holds() == Holds.WHILE_ANSWERED
-                && getMethodDescriptor().getType() != MethodType.UNARY)) {
+        if (isLasting()) {
             guard.opened(this);
         }
         return new Incoming(started);
+    }
+
+    /** Whether the guard checks this call whenever users or roles change. */
+    private boolean isLasting() {
+        return rule.holds() == Holds.WHILE_WAITING || (rule.holds() == Holds.WHILE_ANSWERED && getMethodDescriptor().getType() != MethodType.UNARY);
+    }
+
+    private void leaveGuard() {
+        if (isLasting()) {
+            guard.closed(this);
+        }
     }
 
     private final class Incoming extends ServerCall.Listener<A> {
@@ -108,7 +118,7 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         @Override
         public void onCancel() {
             events.run(() -> {
-                guard.closed(GuardedCall.this);
+                leaveGuard();
                 asCaller.run(to::onCancel);
             });
         }
@@ -116,7 +126,7 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         @Override
         public void onComplete() {
             events.run(() -> {
-                guard.closed(GuardedCall.this);
+                leaveGuard();
                 asCaller.run(to::onComplete);
             });
         }
@@ -124,7 +134,8 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
     private void decide(ServerCall.Listener<A> to, A message, boolean mayWait) {
         AuthState state = guard.state();
-        Need needed = rule.need().apply((MessageLite) message);
+        // A call that is checked again keeps its need, since authentication may be on by then.
+        Need needed = state.enabled() || rule.holds() != Holds.ONCE ? rule.need().apply((MessageLite) message) : RequestNeeds.NOTHING;
         if (!state.enabled() || needed instanceof Need.Nothing) {
             letIn(to, message, Caller.ANONYMOUS, needed, state);
             return;
@@ -168,9 +179,11 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
             need = needed;
             decidedBy = state;
         }
-        asCaller = rule.holds() == Holds.WHILE_WAITING
-                ? context.withValues(Caller.KEY, known, STANDING, this::standing)
-                : context.withValue(Caller.KEY, known);
+        if (rule.holds() == Holds.WHILE_WAITING) {
+            asCaller = context.withValues(Caller.KEY, known, STANDING, this::standing);
+        } else if (!known.equals(Caller.KEY.get(asCaller))) {
+            asCaller = context.withValue(Caller.KEY, known);
+        }
         asCaller.run(() -> to.onMessage(message));
     }
 
@@ -271,7 +284,7 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     public synchronized void close(Status status, Metadata trailers) {
         if (!closed) {
             closed = true;
-            guard.closed(this);
+            leaveGuard();
             super.close(status, trailers);
         }
     }

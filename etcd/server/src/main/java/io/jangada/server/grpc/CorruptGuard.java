@@ -39,6 +39,11 @@ public final class CorruptGuard implements ServerInterceptor {
         }
     }
 
+    /** Whether a CORRUPT alarm is raised for this member. */
+    public boolean isSet() {
+        return isCorrupt;
+    }
+
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {

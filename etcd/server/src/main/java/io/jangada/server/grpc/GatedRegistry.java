@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +61,17 @@ public final class GatedRegistry extends HandlerRegistry {
      * @param guards the interceptors for each call; the last one comes first
      */
     public void open(List<BindableService> services, List<ServerInterceptor> guards) {
+        openGuarded(services, service -> ServerInterceptors.intercept(ServerInterceptors.intercept(service, guards), new Forwarded()));
+    }
+
+    /** Serves {@code services} from now on, each as {@code guard} returns it. They must not use a {@link LeaderLink}. */
+    public void openGuarded(List<BindableService> services, UnaryOperator<ServerServiceDefinition> guard) {
         Map<String, ServerMethodDefinition<?, ?>> all = new HashMap<>();
         List<ServerServiceDefinition> definitions = new ArrayList<>();
         for (BindableService service : services) {
             Set<String> written = Arrays.stream(service.getClass().getDeclaredMethods())
                     .map(Method::getName).collect(Collectors.toSet());
-            ServerServiceDefinition bound = ServerInterceptors
-                    .intercept(ServerInterceptors.intercept(service, guards), new Forwarded());
+            ServerServiceDefinition bound = guard.apply(service.bindService());
             definitions.add(bound);
             for (ServerMethodDefinition<?, ?> method : bound.getMethods()) {
                 String name = String.valueOf(method.getMethodDescriptor().getBareMethodName());

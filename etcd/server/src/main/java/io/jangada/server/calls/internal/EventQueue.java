@@ -10,20 +10,21 @@ import java.util.Queue;
  * holds the lock meanwhile.
  */
 public final class EventQueue {
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private boolean busy;
+    private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+    /** Written with the lock. Most calls never wait, so {@link #run} first reads it without. */
+    private volatile boolean busy;
     /** The number of waits that have begun. */
     private long holds;
 
     /** Runs {@code event} now, or after the current wait. */
     public void run(Runnable event) {
-        synchronized (this) {
-            if (busy) {
-                waiting.add(event);
-                return;
-            }
+        if (!busy || !maybeAdd(event)) {
+            event.run();
         }
-        event.run();
+    }
+
+    private synchronized boolean maybeAdd(Runnable event) {
+        return busy && waiting.add(event);
     }
 
     /** Marks the event that runs now as waiting. */

@@ -38,6 +38,11 @@ public final class ReaderGuard implements ServerInterceptor {
         this.checksPermissions = checksPermissions;
     }
 
+    /** Whether a call of the method with this full name may see the member's state. */
+    public static boolean isReader(String method) {
+        return !WRITERS.contains(method);
+    }
+
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {
@@ -45,7 +50,7 @@ public final class ReaderGuard implements ServerInterceptor {
         if (method.equals(RENEWALS)) {
             return new Held<>(call, next.startCall(call, headers), checksPermissions);
         }
-        return WRITERS.contains(method) || read.get().isDone()
+        return !isReader(method) || read.get().isDone()
                 ? next.startCall(call, headers)
                 : new Held<>(call, next.startCall(call, headers), () -> true);
     }

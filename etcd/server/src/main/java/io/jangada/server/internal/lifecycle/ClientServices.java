@@ -2,7 +2,6 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.Clock;
@@ -39,6 +38,7 @@ import io.jangada.server.grpc.Quota;
 import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.lifecycle.Guards.Guard;
 import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.internal.standby.StandbyService;
 import io.jangada.server.leader.LeaderCalls;
@@ -52,11 +52,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The services that clients can call on a member, and the interceptors that check each call. The starting thread creates them. */
 final class ClientServices implements AutoCloseable {
     private final List<BindableService> services;
-    private final List<ServerInterceptor> guards;
+    private final Guards guards;
     private final AccessGuard access;
     private final Passwords passwords;
     private final SnapshotStreams snapshots;
@@ -122,23 +123,32 @@ final class ClientServices implements AutoCloseable {
                 parts.reports().service(access::isRoot),
                 ProtoReflectionServiceV1.newInstance());
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
-        guards = List.of(
-                access, new ReaderGuard(parts.lazy()::read, () -> auth.state().enabled()),
-                parts.corrupt(), parts.standby(),
-                new LearnerGuard(member::isLearner),
-                new ApiVersionGuard(),
-                new LeaderGuard(threads.requestLoop(), () -> member.status().leader() != 0,
-                        Duration.ofMillis(config.electionTimeoutMillis())),
-                new SlowRequests(config.limits().warningRequestDuration(), clock::nanos,
-                        parts.timelines(), parts.sampler()));
+        guards = newGuards(parts, access, threads);
+    }
+
+    private static Guards newGuards(Parts parts, AccessGuard access, ServerThreads threads) {
+        LocalMember member = parts.member();
+        BooleanSupplier hasLeader = () -> member.status().leader() != 0;
+        var slow = new SlowRequests(member.config().limits().warningRequestDuration(), threads.clock()::nanos, parts.timelines(), parts.sampler());
+        var leader = new LeaderGuard(threads.requestLoop(), hasLeader, Duration.ofMillis(member.config().electionTimeoutMillis()));
+        var reader = new ReaderGuard(parts.lazy()::read, () -> parts.auth().state().enabled());
+        return new Guards(List.of(
+                Guard.always(slow),
+                Guard.ifUnusual(leader),
+                Guard.always(new ApiVersionGuard()),
+                Guard.ifUnusual(new LearnerGuard(member::isLearner)),
+                Guard.always(parts.standby()),
+                Guard.ifUnusual(parts.corrupt()),
+                new Guard(reader, ReaderGuard::isReader),
+                Guard.always(access)),
+                () -> hasLeader.getAsBoolean() && !member.isLearner() && !parts.corrupt().isSet());
     }
 
     List<BindableService> services() {
         return services;
     }
 
-    /** The interceptors for each call; the last one comes first. */
-    List<ServerInterceptor> guards() {
+    Guards guards() {
         return guards;
     }
 

@@ -85,7 +85,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
 
     private void open(ClientServices services) {
         updateAddresses();
-        ports.registry().open(services.services(), services.guards());
+        ports.registry().openGuarded(services.services(), services.guards()::around);
         ports.console().serve(services.access(), parts.peers());
         new Publisher(group.member(), EntryMemory.ofProcess(), this::published).start();
     }
