@@ -54,8 +54,14 @@ final class KvCheck {
             throw new RequestRejected(EtcdError.TOO_MANY_OPS);
         }
         checkOps(request, opsMax);
-        written(request.getSuccessList());
-        written(request.getFailureList());
+        checkWrites(request.getSuccessList());
+        checkWrites(request.getFailureList());
+    }
+
+    private static void checkWrites(List<RequestOp> ops) {
+        if (ops.size() > 1 || (ops.size() == 1 && ops.getFirst().hasRequestTxn())) {
+            written(ops);
+        }
     }
 
     /** The number of operations and compares in all levels and branches. */

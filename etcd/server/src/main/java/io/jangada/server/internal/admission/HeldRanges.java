@@ -111,8 +111,16 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
     public boolean surelyFit(long valueBytesMax, long bytesMax) {
         int keys = returned.size() + deleted.size();
         return Allowance.bytes(keys, keys * valueBytesMax) <= bytesMax
-                && Stream.concat(returned.stream(), deleted.stream())
-                        .allMatch(range -> range.getRangeEnd().isEmpty());
+                && areSingleKeys(returned) && areSingleKeys(deleted);
+    }
+
+    private static boolean areSingleKeys(List<RangeRequest> ranges) {
+        for (RangeRequest range : ranges) {
+            if (!range.getRangeEnd().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
