@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entries leave memory, and come back from the disk for followers and state machines that lag. */
@@ -66,6 +67,20 @@ final class CatchUpTest {
         returnFollower();
         awaitEqual();
         assertThat(snapshots).isOne();
+    }
+
+    @Tag("thorough")
+    @Test
+    void theLeaderDeletesALargeCopyOfItsStateOnceItIsDelivered() throws IOException {
+        cluster.hostOptions = host -> host.logDiskBytesMax(2 * MEMORY_BYTES);
+        start();
+        cluster.crash(follower);
+        write(LINES);
+        cluster.journal(leader).padSnapshots(6 << 20);
+        returnFollower();
+        awaitEqual();
+        assertThat(snapshots).isOne();
+        assertThat(cluster.disk(leader).list(Path.of("/member/snap"))).isEmpty();
     }
 
     @Test

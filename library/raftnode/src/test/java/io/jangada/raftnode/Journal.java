@@ -21,6 +21,7 @@ final class Journal implements StateMachine<Integer> {
     private int batches;
     private int commandsMax = Integer.MAX_VALUE;
     private boolean keepsState;
+    private int paddingBytes;
     /** Runs while the next snapshot is written. */
     private Runnable meanwhile = () -> {};
     private Consumer<List<Command>> beforeBatch = ignored -> {};
@@ -55,6 +56,11 @@ final class Journal implements StateMachine<Integer> {
     synchronized Journal keepState() {
         keepsState = true;
         return this;
+    }
+
+    /** Appends this many bytes to each later snapshot. */
+    void padSnapshots(int bytes) {
+        paddingBytes = bytes;
     }
 
     void whenNextWritten(Runnable happens) {
@@ -132,6 +138,7 @@ final class Journal implements StateMachine<Integer> {
                 for (String line : copy) {
                     data.writeUTF(line);
                 }
+                data.write(new byte[paddingBytes]);
                 data.flush();
                 Runnable happens = meanwhile;
                 meanwhile = () -> {};

@@ -54,7 +54,7 @@ public final class Snapshots implements SnapshotSource {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
     /** Up to this size, a copy of a durable state stays on the disk after its transfer, in case another member needs it. */
-    private static final long SPARE_BYTES_MAX = 32 << 20;
+    private static final long SPARE_BYTES_MAX = 8 << 20;
 
     /** The operations of the group that its snapshots need. Any thread may call them. */
     public interface Owner {
