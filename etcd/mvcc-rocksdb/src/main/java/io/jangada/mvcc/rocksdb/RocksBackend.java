@@ -75,11 +75,6 @@ public final class RocksBackend implements Backend {
      * as long.
      */
     private static final long STOPPED_MILLIS = 5;
-    /**
-     * A flush, with the merges that follow it, may need this many times the size of the flushed
-     * memory.
-     */
-    private static final int SHORT_FACTOR = 2;
 
     private final RocksDB database;
     private final RocksFailures failures;
@@ -191,7 +186,7 @@ public final class RocksBackend implements Backend {
             return new RocksBackend(database, handles.subList(1, handles.size()),
                     List.copyOf(resources), new RocksFailures(directory, corrupt),
                     new DiskRoom(room, ROOM_RETRY_MILLIS,
-                            new DiskSpace(directory, SHORT_FACTOR * limits.writeBuffersBytes()),
+                            new DiskSpace(directory, flushBytes(limits)),
                             bytes -> stallMillis(database, bytes),
                             () -> database.getLongProperty("rocksdb.background-errors")),
                     limits.sizeStepBytes());
@@ -224,6 +219,12 @@ public final class RocksBackend implements Backend {
         } catch (RocksDBException | IOException failed) {
             throw RocksFailures.opening(directory.toString(), failed);
         }
+    }
+
+    /* The free space for a flush and the merges that follow it. Buffers beyond the usual size are seldom more than half full. */
+    private static long flushBytes(RocksLimits limits) {
+        long buffers = limits.writeBuffersBytes();
+        return Math.max(buffers, 2 * Math.min(buffers, RocksLimits.DEFAULT.writeBuffersBytes()));
     }
 
     /*
