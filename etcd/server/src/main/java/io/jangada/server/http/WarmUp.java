@@ -122,7 +122,7 @@ public final class WarmUp {
             try (MvccStore store = MvccStore.open(new MemoryBackend(), CACHE_BYTES)) {
                 ApplyBatch batch = store.beginBatch();
                 WriteTxn txn = batch.begin();
-                txn.put(request.getKey(), request.getValue(), 0);
+                txn.set(request.getKey(), request.getValue(), 0);
                 txn.commit();
                 answer.onNext(PutResponse.newBuilder()
                         .setHeader(ResponseHeader.newBuilder().setRevision(batch.commit()))
