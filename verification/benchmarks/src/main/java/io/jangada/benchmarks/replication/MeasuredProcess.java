@@ -12,13 +12,13 @@ import java.util.Optional;
 
 /** A JVM that runs {@link SystemRun}. It is idle until a measurement is requested. Main thread. */
 final class MeasuredProcess implements AutoCloseable {
-    private final ReplicationSystem system;
+    private final String system;
     private final Path home;
     private final Process process;
     private final PrintWriter asks;
     private final BufferedReader answers;
 
-    private MeasuredProcess(ReplicationSystem system, Path home, Process process) {
+    private MeasuredProcess(String system, Path home, Process process) {
         this.system = system;
         this.home = home;
         this.process = process;
@@ -27,14 +27,14 @@ final class MeasuredProcess implements AutoCloseable {
     }
 
     /** Starts {@code command}. Its members keep their files in {@code home}. */
-    static MeasuredProcess start(ReplicationSystem system, Path home, List<String> command)
+    static MeasuredProcess start(String system, Path home, List<String> command)
             throws IOException {
         return new MeasuredProcess(system, home, new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());
     }
 
-    ReplicationSystem system() {
+    String system() {
         return system;
     }
 

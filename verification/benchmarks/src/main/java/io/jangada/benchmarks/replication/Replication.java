@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     "logs on disk that are forced, a state machine that counts, a closed loop of proposals to the leader.",
     ""})
 public final class Replication implements Callable<Integer> {
-    @Option(names = "--systems", split = ",", defaultValue = "JANGADA,AERON,JRAFT,RATIS", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private List<ReplicationSystem> systems = new ArrayList<>();
+    @Option(names = "--systems", split = ",", defaultValue = "jangada,aeron,jraft,ratis", description = "Systems to measure (default: ${DEFAULT-VALUE}). NAME=DIRECTORY adds the build of Jangada whose jars are in DIRECTORY.")
+    private List<Contender> systems = new ArrayList<>();
 
     @Option(names = "--payload-bytes", split = ",", defaultValue = "16,256,4096", description = "Sizes of a proposal (default: ${DEFAULT-VALUE}).")
     private List<Integer> payloadBytes = new ArrayList<>();
@@ -56,7 +56,8 @@ public final class Replication implements Callable<Integer> {
 
     /** Runs the program and ends the process. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Replication()).setCaseInsensitiveEnumValuesAllowed(true)
+        System.exit(new CommandLine(new Replication())
+                .registerConverter(Contender.class, Contender::parse)
                 .execute(arguments));
     }
 
@@ -65,11 +66,11 @@ public final class Replication implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         List<MeasuredProcess> processes = new ArrayList<>();
         try {
-            for (ReplicationSystem system : systems) {
+            for (Contender system : systems) {
                 Path home = directory == null
                         ? Files.createTempDirectory("replication")
                         : Files.createTempDirectory(directory, "replication");
-                processes.add(MeasuredProcess.start(system, home, command(system, home)));
+                processes.add(MeasuredProcess.start(system.name(), home, command(system, home)));
             }
             Table table = new Table();
             measure(processes, table);
@@ -110,13 +111,13 @@ public final class Replication implements Callable<Integer> {
         }
     }
 
-    private List<String> command(ReplicationSystem system, Path home) {
+    private List<String> command(Contender contender, Path home) {
         List<String> words = new ArrayList<>();
         words.add(String.join(File.separator, System.getProperty("java.home"), "bin", "java"));
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // Aeron's buffers need it.
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"),
-                SystemRun.class.getName(), system.name(), home.toString(),
+        words.addAll(List.of("-cp", contender.classPath(System.getProperty("java.class.path")),
+                SystemRun.class.getName(), contender.system().name(), home.toString(),
                 Integer.toString(settleSeconds), Integer.toString(warmUpSeconds),
                 Integer.toString(durationSeconds)));
         return words;

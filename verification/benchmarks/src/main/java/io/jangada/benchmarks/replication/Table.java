@@ -2,7 +2,7 @@
 package io.jangada.benchmarks.replication;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.TreeMap;
 final class Table {
     private static final double MICROS_PER_MILLI = 1e3;
 
-    private final Map<Point, Map<ReplicationSystem, List<Figures>>> rounds = new TreeMap<>();
+    private final Map<Point, Map<String, List<Figures>>> rounds = new TreeMap<>();
 
-    void add(ReplicationSystem system, Point point, Figures figures) {
-        rounds.computeIfAbsent(point, ignored -> new EnumMap<>(ReplicationSystem.class))
+    void add(String system, Point point, Figures figures) {
+        rounds.computeIfAbsent(point, ignored -> new LinkedHashMap<>())
                 .computeIfAbsent(system, ignored -> new ArrayList<>())
                 .add(figures);
     }
@@ -38,7 +38,7 @@ final class Table {
                 text.append(String.format(Locale.ROOT,
                         "| %,d | %,d | %s | %,.0f | %.2f | %.2f | %.2f | %.1f | %,.0f |%n",
                         point.payloadBytes(), point.inFlight(),
-                        system.name().toLowerCase(Locale.ROOT), median.perSecond(),
+                        system, median.perSecond(),
                         first.orElse(median).perSecond() / median.perSecond(),
                         median.p50Micros() / MICROS_PER_MILLI,
                         median.p99Micros() / MICROS_PER_MILLI, median.cpuMicros(),
