@@ -4,6 +4,7 @@ package io.jangada.wal.disk;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Objects;
 
 /**
  * A file's content in three versions: the readable one, the one after a crash, and each sector
@@ -115,7 +116,7 @@ final class MemoryNode {
     }
 
     void flip(long offset, int bit) {
-        int at = Math.toIntExact(offset);
+        int at = Objects.checkIndex(Math.toIntExact(offset), visible.length());
         visible.toWrite()[at] ^= (byte) (1 << bit);
         if (at < durable.length()) {
             durable.toWrite()[at] ^= (byte) (1 << bit);
@@ -144,15 +145,15 @@ final class MemoryNode {
     /** Sets the content of the sector with {@code offset}, up to the end of the file. */
     void overwrite(long offset, byte[] content) {
         int start = sectorStart(offset);
-        copy(content, 0, visible.toWrite(), start, content.length);
-        copy(content, 0, durable.toWrite(), start, content.length);
+        copy(content, 0, visible, start, content.length);
+        copy(content, 0, durable, start, content.length);
     }
 
     /** Returns the sector with {@code offset} to its content before the last durable change. */
     void revert(long offset) {
         int start = sectorStart(offset);
-        copy(previous.toRead(), start, visible.toWrite(), start, SECTOR_BYTES);
-        copy(previous.toRead(), start, durable.toWrite(), start, SECTOR_BYTES);
+        copy(previous, visible, start, SECTOR_BYTES);
+        copy(previous, durable, start, SECTOR_BYTES);
     }
 
     void breakSector(long offset) {
@@ -198,15 +199,19 @@ final class MemoryNode {
         int start = first * SECTOR_BYTES;
         int count = (end - first) * SECTOR_BYTES;
         previous.grow(durable.length());
-        copy(durable.toRead(), start, previous.toWrite(), start, count);
-        copy(visible.toRead(), start, durable.toWrite(), start, count);
+        copy(durable, previous, start, count);
+        copy(visible, durable, start, count);
     }
 
-    /** Copies {@code count} bytes, or fewer if one side is shorter. */
-    private static void copy(byte[] from, int fromStart, byte[] to, int toStart, int count) {
-        int fitting = Math.min(count, Math.min(from.length - fromStart, to.length - toStart));
+    /** Copies {@code count} bytes from {@code start} on, or fewer if one side is shorter. */
+    private static void copy(SharedBytes from, SharedBytes to, int start, int count) {
+        copy(from.toRead(), start, to, start, Math.min(count, from.length() - start));
+    }
+
+    private static void copy(byte[] from, int fromStart, SharedBytes to, int toStart, int count) {
+        int fitting = Math.min(count, to.length() - toStart);
         if (fitting > 0) {
-            System.arraycopy(from, fromStart, to, toStart, fitting);
+            System.arraycopy(from, fromStart, to.toWrite(), toStart, fitting);
         }
     }
 }
