@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,15 +16,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the next segment file in advance under a temporary name, so that the log need not wait
- * for it. It fills the file with blanks. If a segment is no longer needed, it reuses that file. It
- * forces the file in small steps, so that a force of the log waits for at most one of them. Belongs
- * to the log's thread. Only the work on the files runs in the background, one task after the other,
+ * for it. It fills the file with blanks, in forced steps, so that a force of the log waits for at most one of them.
+ *
+ * <p>It fills a new file without a pause, because that reserves the space. If a segment is no longer needed, it reuses that file, and
+ * fills it at the pace of the log. Each step then follows a force of the log, and uses the disk while the next batch forms.
+ *
+ * <p>Belongs to the log's thread. Only the work on the files runs in the background, one task after the other,
  * and returns its results through futures.
  */
 final class SegmentPreparer {
@@ -36,11 +39,12 @@ final class SegmentPreparer {
      * Writing this amount takes about as long as a small write. Larger steps would delay the log.
      */
     private static final int STEP_BYTES = 128 << 10;
-    /**
-     * The step size while the log waits for the file: there is nothing else to force then, and the
-     * whole file is forced once.
-     */
-    private static final int AWAITED_STEP_BYTES = 1 << 20;
+    /** The steps in a reused file grow with the log's batches, up to this size. */
+    private static final int STEP_BYTES_MAX = 1 << 20;
+    /** The used share of the active segment from which the next one is prepared. A rarely used log should have only one segment. */
+    private static final double BEGIN_SHARE = 1.0 / 16;
+    /** The used share of the active segment at which a reused file should be ready. */
+    private static final double READY_SHARE = 7.0 / 8;
 
     private final Disk disk;
     private final Path directory;
@@ -57,7 +61,7 @@ final class SegmentPreparer {
      * forced once.
      */
     private volatile boolean awaited;
-    private @Nullable CompletableFuture<DiskFile> prepared;
+    private @Nullable CompletableFuture<BlankFile> prepared;
     /** Completes when the last removal has ended. */
     private CompletableFuture<@Nullable Void> removed = CompletableFuture.completedFuture(null);
     /** Whether there is a file to reuse. */
@@ -86,6 +90,9 @@ final class SegmentPreparer {
      * file for reuse.
      */
     void remove(Path segment) {
+        if (hasSpare) {
+            prepare(); // If this takes the spare file, the segment becomes the next spare.
+        }
         boolean keeps = !hasSpare;
         hasSpare = true;
         CompletableFuture<@Nullable Void> before = removed;
@@ -140,12 +147,33 @@ final class SegmentPreparer {
         }
     }
 
+    /** Begins the work that is due after a force, if the log has used {@code usedShare} of the active segment, from 0 to 1. */
+    void keepPace(double usedShare) {
+        if (usedShare > BEGIN_SHARE) {
+            prepare();
+            double dueShare = (usedShare - BEGIN_SHARE) / (READY_SHARE - BEGIN_SHARE);
+            maybeFillTo((long) (Math.min(1, dueShare) * segmentBytes));
+        }
+    }
+
     /** Begins to create the file, if that has not begun. */
-    void prepare() {
+    private void prepare() {
         if (prepared == null) {
             boolean reuses = hasSpare;
             hasSpare = false;
             prepared = begin(() -> reuses ? reuse() : allocate(segmentBytes, STEP_BYTES));
+        }
+    }
+
+    /** Begins to fill the file up to {@code end}, unless its last task still runs or has failed. */
+    private void maybeFillTo(long end) {
+        if (prepared != null && prepared.state() == Future.State.SUCCESS) {
+            BlankFile file = prepared.resultNow();
+            long dueBytes = end - file.filledBytes();
+            if (dueBytes > 0) {
+                int stepBytes = Math.clamp(dueBytes, STEP_BYTES, STEP_BYTES_MAX);
+                prepared = begin(() -> fillTo(file, end, stepBytes));
+            }
         }
     }
 
@@ -184,7 +212,7 @@ final class SegmentPreparer {
             prepare();
             awaitWork();
         }
-        CompletableFuture<DiskFile> tried = prepared;
+        CompletableFuture<BlankFile> tried = prepared;
         if (tried == null || !tried.isDone()) {
             return full;
         }
@@ -214,25 +242,30 @@ final class SegmentPreparer {
      * @throws DiskFullException if there is no room; no file is left behind
      */
     DiskFile take(long bytes) throws IOException {
-        DiskFile file = takePrepared();
-        if (file != null && segmentBytes >= bytes) {
-            return file;
+        boolean fits = bytes <= segmentBytes;
+        if (fits) {
+            awaitWork();
+            maybeFillTo(segmentBytes);
+        }
+        BlankFile file = takePrepared();
+        if (file != null && fits) {
+            return file.take();
         }
         if (file != null) {
             file.close();
         }
-        return allocate(bytes, AWAITED_STEP_BYTES);
+        return allocate(bytes, bytes).take();
     }
 
     /** Gives up the prepared file, or the one in preparation, without waiting. */
     void abandon() {
-        CompletableFuture<DiskFile> left = prepared;
+        CompletableFuture<BlankFile> left = prepared;
         if (left != null) {
             CompletableFuture<?> ignored = left.thenAccept(SegmentPreparer::close);
         }
     }
 
-    private static void close(DiskFile file) {
+    private static void close(BlankFile file) {
         try {
             file.close();
         } catch (IOException e) {
@@ -242,7 +275,7 @@ final class SegmentPreparer {
 
     /** Waits for the running task, and deletes a prepared file that was not used. */
     void discard() throws IOException {
-        DiskFile file = takePrepared();
+        BlankFile file = takePrepared();
         if (file != null) {
             file.close();
         }
@@ -260,15 +293,15 @@ final class SegmentPreparer {
      * Null if nothing was prepared or the preparation failed. The file has no valuable data then,
      * and is created again.
      */
-    private @Nullable DiskFile takePrepared() {
-        CompletableFuture<DiskFile> waiting = prepared;
+    private @Nullable BlankFile takePrepared() {
+        CompletableFuture<BlankFile> waiting = prepared;
         prepared = null;
         full = false;
         awaitWork();
         return waiting == null || waiting.isCompletedExceptionally() ? null : waiting.join();
     }
 
-    private DiskFile reuse() throws IOException {
+    private BlankFile reuse() throws IOException {
         if (!disk.exists(directory.resolve(SPARE))) {
             return allocate(segmentBytes, STEP_BYTES); // There was no room to keep the file.
         }
@@ -283,42 +316,28 @@ final class SegmentPreparer {
             }
         }
         return fits
-                ? blank(file, segmentBytes, STEP_BYTES)
+                ? fillTo(new BlankFile(file, segmentBytes), STEP_BYTES, STEP_BYTES)
                 : allocate(segmentBytes, STEP_BYTES);
     }
 
-    private DiskFile allocate(long bytes, int stepBytes) throws IOException {
+    private BlankFile allocate(long bytes, long stepBytes) throws IOException {
         disk.delete(path);
         if (disk.freeBytes(directory) < bytes) {
             // This leaves the remaining space to other users of the disk.
             throw new DiskFullException("no room for " + bytes + " bytes in " + directory);
         }
         try {
-            return blank(disk.create(path), bytes, stepBytes);
+            return fillTo(new BlankFile(disk.create(path), bytes), bytes, stepBytes);
         } catch (DiskFullException full) {
             disk.delete(path);
             throw full;
         }
     }
 
-    /** Fills {@code file} with blanks, durably. Closes it if that fails. */
-    private DiskFile blank(DiskFile file, long bytes, int stepBytes) throws IOException {
-        boolean filled = false;
-        try {
-            ByteBuffer blanks = Blank.FREE.bytes((int) Math.min(stepBytes, bytes));
-            for (long at = 0; at < bytes; at += blanks.limit()) {
-                file.write(blanks.clear().limit((int) Math.min(blanks.capacity(), bytes - at)), at);
-                if (!awaited && stepBytes == STEP_BYTES) {
-                    file.force();
-                }
-            }
-            file.force();
-            filled = true;
-            return file;
-        } finally {
-            if (!filled) {
-                file.close();
-            }
+    private BlankFile fillTo(BlankFile file, long end, long stepBytes) throws IOException {
+        while (!file.isFilled() && file.filledBytes() < end) {
+            file.fill(awaited ? end - file.filledBytes() : stepBytes);
         }
+        return file;
     }
 }

@@ -143,11 +143,7 @@ final class Segments {
         }
         writeBatch(buffer);
         waitsForRoom = false;
-        // This begins early, because a busy log may fill a segment faster than the next one can be
-        // prepared. But a rarely used log should have only one segment.
-        if (active.end() > active.fileBytes() / 16) {
-            preparer.prepare();
-        }
+        preparer.keepPace((double) active.end() / active.fileBytes());
     }
 
     /** See {@link Wal#isLow}. */
