@@ -208,17 +208,23 @@ final class BatchBuffer {
     private int begin(byte type, long group, long index, long term, int bodyBytes) {
         reserve(RecordFormat.HEADER_BYTES + (int) RecordFormat.padded(bodyBytes));
         int at = buffer.position();
-        buffer.putInt(0).putInt(0).putInt(bodyBytes).put(type).put((byte) 0).putShort((short) 0);
-        buffer.putLong(group).putLong(index).putLong(term).putLong(0);
+        int body = at + RecordFormat.HEADER_BYTES;
+        // The body overwrites the part of the last word that is not padding.
+        buffer.putLong(body + (int) RecordFormat.padded(bodyBytes) - Long.BYTES, 0);
+        buffer.putLong(at, 0) // Both checksums.
+                .putInt(at + RecordFormat.BODY_BYTES_AT, bodyBytes)
+                .putInt(at + RecordFormat.TYPE_AT, type << (Integer.SIZE - Byte.SIZE))
+                .putLong(at + RecordFormat.GROUP_AT, group)
+                .putLong(at + RecordFormat.INDEX_AT, index)
+                .putLong(at + RecordFormat.TERM_AT, term)
+                .position(body);
         records++;
         return at;
     }
 
     private void end(int at, RecordFormat format) {
         int body = at + RecordFormat.HEADER_BYTES;
-        while (buffer.position() % RecordFormat.ALIGNMENT != 0) {
-            buffer.put((byte) 0);
-        }
+        buffer.position((int) RecordFormat.padded(buffer.position()));
         buffer.putInt(at + RecordFormat.BODY_CRC_AT,
                 format.bodyChecksum(buffer, body, buffer.position() - body));
     }

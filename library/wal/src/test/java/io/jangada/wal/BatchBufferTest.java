@@ -3,13 +3,30 @@ package io.jangada.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.Entry;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BatchBufferTest {
     /** A reset and the record that ends the batch. */
     private static final int BATCH_BYTES = 2 * RecordFormat.HEADER_BYTES;
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 7, 8, 9})
+    void nothingOfAnEarlierBatchRemainsInARecord(int dataBytes) {
+        RecordFormat format = new RecordFormat(new WalIdentity(1, 2), 1, Blank.FREE);
+        BatchBuffer fresh = new BatchBuffer();
+        BatchBuffer used = new BatchBuffer();
+        used.entry(1, WalFixture.entry(1, 1, 1000), format);
+        used.clear();
+        for (Entry entry : WalFixture.entries(1, 2, 3, dataBytes)) {
+            fresh.entry(1, entry, format);
+            used.entry(1, entry, format);
+        }
+        assertThat(used.seal(format, 64, 1)).isEqualTo(fresh.seal(format, 64, 1));
+    }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
