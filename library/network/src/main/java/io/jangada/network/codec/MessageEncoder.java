@@ -122,7 +122,11 @@ final class MessageEncoder {
 
     private static void entries(List<Entry> entries, ProtoWriter out) {
         for (int i = 0; i < entries.size(); i++) {
-            entry(entries.get(i), out);
+            if (out.onlyCounts()) {
+                out.count(Wire.ENTRIES, entries.get(i).encodedBytes());
+            } else {
+                entry(entries.get(i), out);
+            }
         }
     }
 

@@ -23,6 +23,16 @@ final class ProtoWriter {
         return bytes;
     }
 
+    boolean onlyCounts() {
+        return target == null;
+    }
+
+    /** Counts an embedded message of {@code size} bytes, with its header. Only for a writer without a target. */
+    void count(int field, long size) {
+        begin(field, size);
+        bytes += size;
+    }
+
     /** Writes a number. Zero is left out, because readers use it for a missing field. */
     void number(int field, long value) {
         if (value != 0) {
