@@ -43,7 +43,7 @@ public interface EventLoop extends Executor, AutoCloseable {
 
     /**
      * Tells the loop that the current task has handled {@code count} items together. After a large
-     * batch, a loop with its own thread waits for a moment when it is woken next. So the waking
+     * batch, a loop with its own thread may wait for a moment when it is woken next. So the waking
      * thread can add more items, which the loop then handles together. Only the loop's own tasks
      * call this.
      *

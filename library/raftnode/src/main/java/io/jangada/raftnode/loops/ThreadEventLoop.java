@@ -25,6 +25,8 @@ public final class ThreadEventLoop implements EventLoop {
      * wakes.
      */
     private static final int MANY = 8;
+    /** From this batch size on, the loop does not wait. A larger batch would save little, and the other loops and the disk would idle. */
+    private static final int ENOUGH = 256;
     /**
      * The greatest number of tasks that another thread runs before the loop's own thread continues.
      */
@@ -51,11 +53,8 @@ public final class ThreadEventLoop implements EventLoop {
     private final AtomicReference<@Nullable Thread> holder;
     /** Written once by {@link #close}, read by any thread. */
     private volatile boolean closed;
-    /**
-     * Whether the loop lets other threads add tasks first, each time that it wakes. Written by the
-     * holder, read by any thread.
-     */
-    private volatile boolean givesWay;
+    /** The size of the last batch. Written by the holder, read by any thread. */
+    private volatile int batchCount;
 
     private static final class Timer implements Comparable<Timer> {
         private final long dueNanos;
@@ -104,7 +103,7 @@ public final class ThreadEventLoop implements EventLoop {
             return;
         }
         tasks.offer(task);
-        if (givesWay) {
+        if (batchCount >= MANY) {
             wake();
         } else if (take(Thread.currentThread())) {
             runInPlace();
@@ -154,7 +153,7 @@ public final class ThreadEventLoop implements EventLoop {
     @Override
     public void dealtWith(int count) {
         if (count > 0) {
-            givesWay = count >= MANY;
+            batchCount = count;
         }
     }
 
@@ -262,7 +261,7 @@ public final class ThreadEventLoop implements EventLoop {
             Interrupts.clear(); // A watchdog may interrupt after its task has ended.
             woken = inLoop();
         }
-        if (givesWay) {
+        if (batchCount >= MANY && batchCount < ENOUGH) {
             giveWay();
         }
     }
