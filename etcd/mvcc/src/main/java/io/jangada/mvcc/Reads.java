@@ -245,7 +245,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
 
     Optional<ByteString> firstLeaseKey(long id, ByteString from) {
         ByteString lease = Rows.number(id);
-        try (Cursor rows = reader.cursor(Table.LEASE_KEYS, Rows.leaseKey(id, from), ByteOrder.prefixEnd(lease))) {
+        try (Cursor rows = reader.cursor(Table.LEASE_KEYS, Rows.leaseKey(id, from),
+                ByteOrder.prefixEnd(lease))) {
             return rows.isValid() ? Optional.of(Rows.keyOfLeaseKey(rows.key())) : Optional.empty();
         }
     }

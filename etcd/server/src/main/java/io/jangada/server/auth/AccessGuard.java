@@ -135,7 +135,8 @@ public final class AccessGuard implements ServerInterceptor {
 
     Optional<EtcdError> refusal(AuthState state, Caller caller, Need need) {
         // The keys are read only on demand: the role root needs none.
-        return Decision.refusal(state, caller, need, id -> () -> decidingKeys(id, state, caller).iterator());
+        return Decision.refusal(state, caller, need,
+                id -> () -> decidingKeys(id, state, caller).iterator());
     }
 
     /* A lease may have millions of keys, and this runs on an event loop. So one key stands for all that follow it in the same permitted
@@ -147,7 +148,8 @@ public final class AccessGuard implements ServerInterceptor {
             Optional<ByteString> next = view.firstLeaseKey(lease, ByteString.EMPTY);
             while (next.isPresent()) {
                 keys.add(next.get());
-                next = grants.flatMap(own -> own.firstLossAfter(keys.getLast())).flatMap(from -> view.firstLeaseKey(lease, from));
+                next = grants.flatMap(own -> own.firstLossAfter(keys.getLast()))
+                        .flatMap(from -> view.firstLeaseKey(lease, from));
             }
         }
         return keys;

@@ -33,7 +33,8 @@ record Grants(boolean isRoot, KeyRanges readable, KeyRanges writable) {
 
     /** The first key after {@code key} that lacks one of the permissions of {@code key}. */
     Optional<ByteString> firstLossAfter(ByteString key) {
-        return Stream.of(readable, writable).flatMap(keys -> keys.firstGapAfter(key).stream()).min(ByteString.unsignedLexicographicalComparator());
+        return Stream.of(readable, writable).flatMap(keys -> keys.firstGapAfter(key).stream())
+                .min(ByteString.unsignedLexicographicalComparator());
     }
 
     boolean permits(Need.Mode mode, ByteString key, ByteString rangeEnd) {

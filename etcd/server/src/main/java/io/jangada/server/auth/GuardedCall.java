@@ -84,7 +84,8 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
     /** Whether the guard checks this call whenever users or roles change. */
     private boolean isLasting() {
-        return rule.holds() == Holds.WHILE_WAITING || (rule.holds() == Holds.WHILE_ANSWERED && getMethodDescriptor().getType() != MethodType.UNARY);
+        return rule.holds() == Holds.WHILE_WAITING || (rule.holds() == Holds.WHILE_ANSWERED
+                && getMethodDescriptor().getType() != MethodType.UNARY);
     }
 
     private void leaveGuard() {
@@ -135,7 +136,9 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private void decide(ServerCall.Listener<A> to, A message, boolean mayWait) {
         AuthState state = guard.state();
         // A call that is checked again keeps its need, since authentication may be on by then.
-        Need needed = state.enabled() || rule.holds() != Holds.ONCE ? rule.need().apply((MessageLite) message) : RequestNeeds.NOTHING;
+        Need needed = state.enabled() || rule.holds() != Holds.ONCE
+                ? rule.need().apply((MessageLite) message)
+                : RequestNeeds.NOTHING;
         if (!state.enabled() || needed instanceof Need.Nothing) {
             letIn(to, message, Caller.ANONYMOUS, needed, state);
             return;

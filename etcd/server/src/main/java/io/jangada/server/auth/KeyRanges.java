@@ -68,7 +68,9 @@ final class KeyRanges {
     /** The first key after {@code key} that is not in the set; empty if there is none, or if {@code key} is not in the set itself. */
     Optional<ByteString> firstGapAfter(ByteString key) {
         int begun = countBegunAt(key);
-        return begun == 0 ? Optional.empty() : Optional.of(merged.get(begun - 1).end).filter(end -> ORDER.compare(key, end) < 0);
+        return begun == 0
+                ? Optional.empty()
+                : Optional.of(merged.get(begun - 1).end).filter(end -> ORDER.compare(key, end) < 0);
     }
 
     private int countBegunAt(ByteString key) {

@@ -61,11 +61,13 @@ public final class GatedRegistry extends HandlerRegistry {
      * @param guards the interceptors for each call; the last one comes first
      */
     public void open(List<BindableService> services, List<ServerInterceptor> guards) {
-        openGuarded(services, service -> ServerInterceptors.intercept(ServerInterceptors.intercept(service, guards), new Forwarded()));
+        openGuarded(services, service -> ServerInterceptors
+                .intercept(ServerInterceptors.intercept(service, guards), new Forwarded()));
     }
 
     /** Serves {@code services} from now on, each as {@code guard} returns it. They must not use a {@link LeaderLink}. */
-    public void openGuarded(List<BindableService> services, UnaryOperator<ServerServiceDefinition> guard) {
+    public void openGuarded(List<BindableService> services,
+            UnaryOperator<ServerServiceDefinition> guard) {
         Map<String, ServerMethodDefinition<?, ?>> all = new HashMap<>();
         List<ServerServiceDefinition> definitions = new ArrayList<>();
         for (BindableService service : services) {

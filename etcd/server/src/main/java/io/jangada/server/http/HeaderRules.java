@@ -41,7 +41,8 @@ final class HeaderRules extends Http2FrameListenerDecorator {
         Set<PseudoHeaderName> seen = EnumSet.noneOf(PseudoHeaderName.class);
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             AsciiString value = AsciiString.of(header.getValue());
-            if (!isAllowed(AsciiString.of(header.getKey()), value, seen) || hasControlCharacter(value)) {
+            if (!isAllowed(AsciiString.of(header.getKey()), value, seen)
+                    || hasControlCharacter(value)) {
                 throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR,
                         "malformed header");
             }
@@ -53,7 +54,8 @@ final class HeaderRules extends Http2FrameListenerDecorator {
                 isLast);
     }
 
-    private static boolean isAllowed(AsciiString name, AsciiString value, Set<PseudoHeaderName> seen) {
+    private static boolean isAllowed(AsciiString name, AsciiString value,
+            Set<PseudoHeaderName> seen) {
         if (PseudoHeaderName.hasPseudoHeaderFormat(name)) {
             PseudoHeaderName known = PseudoHeaderName.getPseudoHeader(name);
             return known != null && !value.isEmpty() && seen.add(known);
@@ -65,7 +67,8 @@ final class HeaderRules extends Http2FrameListenerDecorator {
         byte[] bytes = name.array();
         for (int i = name.arrayOffset(), end = i + name.length(); i < end; i++) {
             if ((bytes[i] < 'a' || bytes[i] > 'z') && bytes[i] != '-') { // Few names have another character.
-                return HttpHeaderValidationUtil.validateToken(name) < 0 && name.equals(name.toLowerCase());
+                return HttpHeaderValidationUtil.validateToken(name) < 0
+                        && name.equals(name.toLowerCase());
             }
         }
         return !name.isEmpty();

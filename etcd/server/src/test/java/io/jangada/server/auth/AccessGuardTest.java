@@ -290,23 +290,29 @@ final class AccessGuardTest {
 
     @Test
     void leaseNeedsThePermissionForEachOfItsKeys() {
-        List<String> keys = List.of("a", "b", "e", "f", "own/", "own/k", "own0", "rw", "rw\0", "w", "x");
+        List<String> keys = List.of("a", "b", "e", "f", "own/", "own/k", "own0", "rw", "rw\0", "w",
+                "x");
         AuthState state = fixture.auth.state();
         Caller user = new Caller("u", state.revision());
         for (int subset = 0; subset < 1 << keys.size(); subset++) {
-            List<ByteString> attached = BitSet.valueOf(new long[]{subset}).stream().mapToObj(i -> utf8(keys.get(i))).toList();
+            List<ByteString> attached = BitSet.valueOf(new long[]{subset}).stream()
+                    .mapToObj(i -> utf8(keys.get(i))).toList();
             fixture.attach(attached.toArray(new ByteString[0]));
             for (Need.Mode mode : Need.Mode.values()) {
                 Need need = new Need.Keys(List.of(new Need.KeyAccess.OfLease(mode, Places.LEASE)));
-                assertThat(fixture.guard.refusal(state, user, need)).as("%s %d", mode, subset).isEqualTo(Decision.refusal(state, user, need, id -> attached));
+                assertThat(fixture.guard.refusal(state, user, need)).as("%s %d", mode, subset)
+                        .isEqualTo(Decision.refusal(state, user, need, id -> attached));
             }
         }
     }
 
     @Test
     void oneKeyOfALeaseStandsForItsPermittedRange() {
-        fixture.attach(Stream.of("own/1", "own/2", "w1", "w2", "y", "z").map(GuardFixture::utf8).toArray(ByteString[]::new));
-        assertThat(fixture.guard.decidingKeys(Places.LEASE, fixture.auth.state(), new Caller("u", 1))).containsExactly(utf8("own/1"), utf8("w1"), utf8("y"));
+        fixture.attach(Stream.of("own/1", "own/2", "w1", "w2", "y", "z").map(GuardFixture::utf8)
+                .toArray(ByteString[]::new));
+        assertThat(
+                fixture.guard.decidingKeys(Places.LEASE, fixture.auth.state(), new Caller("u", 1)))
+                .containsExactly(utf8("own/1"), utf8("w1"), utf8("y"));
     }
 
     @Test

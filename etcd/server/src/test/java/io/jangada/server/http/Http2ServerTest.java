@@ -480,7 +480,8 @@ class Http2ServerTest {
 
     @Test
     void shortAnswerWhoseHeadersCannotBeEncodedEndsOnlyItsCall() throws Http2Exception {
-        server.pipeline().get(Http2Codec.class).encoder().configuration().headersConfiguration().maxHeaderListSize(10);
+        server.pipeline().get(Http2Codec.class).encoder().configuration().headersConfiguration()
+                .maxHeaderListSize(10);
         answer(1, 5_000);
         assertThat(frames).containsExactly("reset 1");
         assertThat(server.isOpen()).isTrue();

@@ -129,8 +129,10 @@ final class ClientServices implements AutoCloseable {
     private static Guards newGuards(Parts parts, AccessGuard access, ServerThreads threads) {
         LocalMember member = parts.member();
         BooleanSupplier hasLeader = () -> member.status().leader() != 0;
-        var slow = new SlowRequests(member.config().limits().warningRequestDuration(), threads.clock()::nanos, parts.timelines(), parts.sampler());
-        var leader = new LeaderGuard(threads.requestLoop(), hasLeader, Duration.ofMillis(member.config().electionTimeoutMillis()));
+        var slow = new SlowRequests(member.config().limits().warningRequestDuration(),
+                threads.clock()::nanos, parts.timelines(), parts.sampler());
+        var leader = new LeaderGuard(threads.requestLoop(), hasLeader,
+                Duration.ofMillis(member.config().electionTimeoutMillis()));
         var reader = new ReaderGuard(parts.lazy()::read, () -> parts.auth().state().enabled());
         return new Guards(List.of(
                 Guard.always(slow),

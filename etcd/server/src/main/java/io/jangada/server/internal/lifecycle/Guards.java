@@ -47,10 +47,12 @@ record Guards(List<Guard> inOrder, BooleanSupplier isUsual) {
         }
         String name = method.getMethodDescriptor().getFullMethodName();
         ServerCallHandler<A, B> usual = chain(method, guard -> guard.isUsuallyNeeded.test(name));
-        return method.withServerCallHandler((call, headers) -> (isUsual.getAsBoolean() ? usual : all).startCall(call, headers));
+        return method.withServerCallHandler(
+                (call, headers) -> (isUsual.getAsBoolean() ? usual : all).startCall(call, headers));
     }
 
-    private <A, B> ServerCallHandler<A, B> chain(ServerMethodDefinition<A, B> method, Predicate<Guard> isChosen) {
+    private <A, B> ServerCallHandler<A, B> chain(ServerMethodDefinition<A, B> method,
+            Predicate<Guard> isChosen) {
         ServerCallHandler<A, B> handler = method.getServerCallHandler();
         for (Guard guard : inOrder.reversed()) {
             if (isChosen.test(guard)) {

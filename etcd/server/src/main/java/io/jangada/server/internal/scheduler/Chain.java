@@ -16,8 +16,10 @@ final class Chain<T extends Chain.Link<T>> {
 
     /** The fields that the chain keeps in each element. */
     abstract static class Link<T> {
-        @Nullable T previous;
-        @Nullable T next;
+        @Nullable
+        T previous;
+        @Nullable
+        T next;
         boolean isLinked;
     }
 

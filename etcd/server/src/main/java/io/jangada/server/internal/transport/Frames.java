@@ -95,7 +95,8 @@ final class Frames {
                 codec.onError(context, true, done.cause());
             }
         });
-        codec.encoder().flowController().addFlowControlled(stream, new ShortAnswer(codec, stream, message, promise));
+        codec.encoder().flowController().addFlowControlled(stream,
+                new ShortAnswer(codec, stream, message, promise));
         flushSoon();
     }
 

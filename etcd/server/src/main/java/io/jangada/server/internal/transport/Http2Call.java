@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches
  * the loop as a single task, when the service closes the call.
  */
-final class Http2Call<A, B> extends ServedCall<A, B>  {
+final class Http2Call<A, B> extends ServedCall<A, B> {
     private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
     /** An estimate of the objects with which a message waits in Netty. They outweigh a tiny message. */
@@ -195,7 +195,8 @@ final class Http2Call<A, B> extends ServedCall<A, B>  {
     }
 
     private boolean isShort(ByteBuf data, Status status, Metadata trailers) {
-        return hasPlainHead && CallHeaders.isPlainEnd(status, trailers) && data.readableBytes() <= ShortAnswer.BYTES_MAX;
+        return hasPlainHead && CallHeaders.isPlainEnd(status, trailers)
+                && data.readableBytes() <= ShortAnswer.BYTES_MAX;
     }
 
     /* The end of the call also ends the message's turn. */

@@ -104,7 +104,8 @@ public final class Http2Calls extends Http2FrameAdapter {
                         services.method(request.method()), request);
                 stream.setProperty(callKey, call);
                 call.start(request.metadata(), request.timeoutNanos(),
-                        ClientChannel.openCall(frames.channel(), request.metadata(), call::refused));
+                        ClientChannel.openCall(frames.channel(), request.metadata(),
+                                call::refused));
             } catch (StatusException malformed) {
                 refuse(stream, HttpResponseStatus.OK, malformed.getStatus());
             }

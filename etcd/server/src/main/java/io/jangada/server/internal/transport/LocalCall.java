@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller uses this class on the loop. It owns the ticket, and closes it after the last byte.
  */
-public final class LocalCall<A, B> extends ServedCall<A, B>  {
+public final class LocalCall<A, B> extends ServedCall<A, B> {
     /** A method's only response is printed as a whole if its encoding is no longer. */
     private static final int WHOLE_BYTES_MAX = 64 << 10;
 

@@ -36,7 +36,8 @@ final class Messages {
     /** The message with its prefix. The caller releases the buffer. */
     static <T> ByteBuf encode(MethodDescriptor.Marshaller<T> marshaller, T message, boolean isGzip,
             ByteBufAllocator allocator) {
-        if (!isGzip && message instanceof MessageLite known && known.getSerializedSize() <= SMALL_BYTES_MAX) {
+        if (!isGzip && message instanceof MessageLite known
+                && known.getSerializedSize() <= SMALL_BYTES_MAX) {
             return encodeSmall(known, allocator);
         }
         try (InputStream encoded = marshaller.stream(message)) {
@@ -59,7 +60,8 @@ final class Messages {
         int bytes = PREFIX_BYTES + message.getSerializedSize();
         ByteBuf buffer = new UnpooledHeapByteBuf(allocator, bytes, bytes);
         try {
-            message.writeTo(CodedOutputStream.newInstance(buffer.array(), PREFIX_BYTES, bytes - PREFIX_BYTES));
+            message.writeTo(CodedOutputStream.newInstance(buffer.array(), PREFIX_BYTES,
+                    bytes - PREFIX_BYTES));
         } catch (IOException impossible) {
             throw new UncheckedIOException("encoding into memory", impossible);
         }

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * {@code onComplete} or {@code onCancel}. The service may call the methods of {@link ServerCall} on any thread. What it sends always goes
  * through the loop's queue. So it stays in order, and no event runs inside another.
  */
-abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements AnswerStream.Transport permits Http2Call, LocalCall {
+abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements AnswerStream.Transport
+        permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
@@ -62,7 +63,8 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
     private volatile boolean isCancelled;
 
     /** The call's context descends from {@code parent}, and is cancelled when the call is over. */
-    ServedCall(ServerMethodDefinition<A, B> method, Attributes attributes, ScheduledExecutorService loop,
+    ServedCall(ServerMethodDefinition<A, B> method, Attributes attributes,
+            ScheduledExecutorService loop,
             ServerStreamTracer tracer,
             Context parent) {
         this.method = method;

@@ -33,7 +33,8 @@ final class ShortAnswer implements Http2RemoteFlowController.FlowControlled {
     private boolean isReleased;
 
     /** Releases {@code message}, which has its prefix. If {@code written} fails, the caller tells the codec. */
-    ShortAnswer(Http2ConnectionHandler codec, Http2Stream stream, ByteBuf message, ChannelPromise written) {
+    ShortAnswer(Http2ConnectionHandler codec, Http2Stream stream, ByteBuf message,
+            ChannelPromise written) {
         this.codec = codec;
         this.stream = stream;
         this.message = message;
@@ -58,11 +59,12 @@ final class ShortAnswer implements Http2RemoteFlowController.FlowControlled {
             written.tryFailure(aboveClientsLimit);
             return;
         }
-        var ignored = context.write(out, leftBytes == 0 ? written : context.newPromise().addListener(part -> {
-            if (!part.isSuccess()) {
-                written.tryFailure(part.cause());
-            }
-        }));
+        var ignored = context.write(out,
+                leftBytes == 0 ? written : context.newPromise().addListener(part -> {
+                    if (!part.isSuccess()) {
+                        written.tryFailure(part.cause());
+                    }
+                }));
     }
 
     private void addFrames(ByteBuf out, int bytes) throws Http2Exception {
@@ -111,7 +113,8 @@ final class ShortAnswer implements Http2RemoteFlowController.FlowControlled {
     }
 
     @Override
-    public boolean merge(ChannelHandlerContext context, Http2RemoteFlowController.FlowControlled next) {
+    public boolean merge(ChannelHandlerContext context,
+            Http2RemoteFlowController.FlowControlled next) {
         return false;
     }
 }
