@@ -5,7 +5,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * The TLS configuration of a program that is only a client. It follows the same rules as members.
@@ -45,6 +49,28 @@ public record TlsClient(Optional<Path> authorityFile, Optional<KeyFiles> keys, T
                 ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
                         .endpointIdentificationAlgorithm("")
                 : builder.trustManager(authorities());
+    }
+
+    /**
+     * Like {@link #context}, for a program that drives an {@code SSLEngine} itself. Give each
+     * engine the host that it connects to. Blocks.
+     *
+     * @throws TlsFileException as {@link #context} does
+     */
+    public SSLContext jdkContext() throws TlsFileException {
+        KeyManager[] shown = keys.isPresent()
+                ? new KeyManager[]{new OneKey(TlsMaterial.shown(keys.get()))}
+                : new KeyManager[0];
+        TrustManager[] trusted = trust == Trust.ANYONE
+                ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()
+                : new TrustManager[]{authorities()};
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(shown, trusted, null);
+            return context;
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("this JDK has no TLS", missing);
+        }
     }
 
     private NamedTrustManager authorities() throws TlsFileException {
