@@ -4,7 +4,7 @@
 # beside it: its checksum, and the build of the JDK that recorded it. Without a seal that fits, a program starts without the file.
 # shellcheck disable=SC2154 # jvm.bash sets home, and finds the JDK.
 
-# Adds the options for the class data of $1 (server, client, probe or health), if they are recorded and whole.
+# Adds the options for the class data of $1 (server, client, probe, health or health-tls), if they are recorded and whole.
 use_class_data() {
   local archive
   name_archive "$1"

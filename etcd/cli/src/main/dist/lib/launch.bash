@@ -49,7 +49,7 @@ case "$command" in
     recorded=client
     options+=("${client_options[@]}")
     size_for_command
-    if [[ $command == train-probe || $command == train-health ]] || is_probe "$@"; then prepare_probe "$@"; fi
+    if [[ $command == train-probe || $command == train-health* ]] || is_probe "$@"; then prepare_probe "$@"; fi
     ;;
 esac
 
@@ -59,11 +59,15 @@ if [ "$command" = train-probe ]; then
 elif [ "$command" = train-health ]; then
   record_class_data health io.jangada.cli.client.QuickHealth etcdctl endpoint health --command-timeout=1h
   exit
+elif [ "$command" = train-health-tls ]; then
+  prepare_quick_tls
+  record_class_data health-tls io.jangada.cli.client.QuickHealth etcdctl endpoint health --command-timeout=1h "${@:2}"
+  exit
 elif [[ $command == train* ]]; then
   record_class_data "$recorded" io.jangada.cli.Main "$@"
   exit
 fi
-if [ "$recorded" = probe ]; then try_quick_health "$@"; fi
+if [ "$recorded" != server ]; then try_quick_health "$@"; fi
 use_class_data "$recorded"
 # These signals end a JVM, but etcd ignores them. The JVM inherits ignored signals from this shell. Client commands keep the default,
 # because the programs that they run would inherit the setting too.

@@ -48,15 +48,27 @@ prepare_probe() {
   done
 }
 
-# Ends the script if a small client finds all endpoints healthy. That client knows no users and no Unix sockets.
+# Without the jars for logging, the small client does not set up a log. It leaves certificates with name constraints to the command.
+prepare_quick_tls() {
+  printf -v libraries '%s:' "$home"/lib/{jangada,grpc,netty,gson,protobuf-java,picocli}-*.jar
+  options+=(-XX:CompileThresholdScaling=1) # The handshake's arithmetic is worth compiling.
+}
+
+# Ends the script if a small client finds all endpoints healthy. That client knows no users, no discovery and no Unix sockets.
 try_quick_health() {
   local status=0
   [[ $words == " endpoint health" && -z ${ETCDCTL_USER:-}${JANGADA_USER:-}${ETCDCTL_AUTH_JWT_TOKEN:-}${JANGADA_AUTH_JWT_TOKEN:-} ]] || return 0
+  [ -z "${ETCDCTL_DISCOVERY_SRV:-}${JANGADA_DISCOVERY_SRV:-}" ] || return 0
   case " $* ${ETCDCTL_ENDPOINTS:-} ${JANGADA_ENDPOINTS:-}" in
-    *" --user"* | *" --auth-"* | *unix:*) return 0 ;;
+    *" --user"* | *" --auth-"* | *unix:* | *unixs:* | *" --cluster"* | *" --discovery-"* | *" -d"*) return 0 ;;
   esac
   (
-    use_class_data health
+    if [ "$recorded" = probe ]; then
+      use_class_data health
+    else
+      prepare_quick_tls
+      use_class_data health-tls
+    fi
     run io.jangada.cli.client.QuickHealth "$@"
   ) || status=$?
   [ "$status" = 75 ] || exit "$status" # See QuickHealth.UNDECIDED.

@@ -33,16 +33,21 @@ final class TrainClientCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         COMMANDS.forEach(command -> run(command.split(" ")));
         String certificate = keyFolder + "/cert.pem";
-        run("get", "key", "--endpoints", tlsEndpoint, "--insecure-skip-tls-verify");
-        run("get", "key", "--endpoints", tlsEndpoint, "--cacert", certificate, "--cert",
-                certificate, "--key", keyFolder + "/key.pem");
-        run("endpoint", "health", "--endpoints", tlsEndpoint, "--cacert", certificate);
-        return train("train-probe") == 0 ? train("train-health") : 1;
+        String authority = "--cacert=" + certificate;
+        String shown = "--cert=" + certificate;
+        String key = "--key=" + keyFolder + "/key.pem";
+        String endpoint = "--endpoints=" + tlsEndpoint;
+        run("get", "key", endpoint, "--insecure-skip-tls-verify", shown, key);
+        run("endpoint", "health", endpoint, authority, shown, key);
+        return train("train-probe") && train("train-health")
+                && train("train-health-tls", endpoint, authority, shown, key) ? 0 : 1;
     }
 
-    private static int train(String command) throws IOException, InterruptedException {
+    private static boolean train(String... command) throws IOException, InterruptedException {
         Path program = Path.of(System.getProperty("jangada.home", "."), "bin", "jangada");
-        return new ProcessBuilder(program.toString(), command).inheritIO().start().waitFor();
+        var process = new ProcessBuilder(command).inheritIO();
+        process.command().addFirst(program.toString());
+        return process.start().waitFor() == 0;
     }
 
     private static void run(String... command) {

@@ -49,6 +49,16 @@ class LauncherProbeTest {
     }
 
     @Test
+    void smallClientHasARecordingForTls() {
+        launcher.options("jangada", "train-health-tls");
+        assertThat(command("etcdctl --cacert=ca.pem endpoint health")).contains("health-tls-25.aot")
+                .doesNotContain("bcpkix", "cli.Main");
+        launcher.with("THEN", "exit 75");
+        assertThat(command("etcdctl --cacert=ca.pem endpoint health")).contains("bcpkix",
+                "cli.Main");
+    }
+
+    @Test
     void healthyEndpointNeedsOnlyTheSmallClient() {
         launcher.options("jangada", "train-health");
         assertThat(command("etcdctl endpoint health")).contains("health-25.aot", "QuickHealth")

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.cli.client.QuickHealth;
 import io.jangada.network.MemberUrls;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.SelfSigned;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +60,31 @@ class QuickHealthTest {
                 server.endpoint() + "," + MemberUrls.free("m2").clientUrl())) {
             assertThat(quick(endpoints, "endpoint health")).as(endpoints).isEqualTo(UNDECIDED);
         }
+    }
+
+    @Test
+    void tlsNeedsTheRightCertificatesAndName(@TempDir Path folder) throws Exception {
+        PeerTls own = SelfSigned.in(folder.resolve("own"), List.of("127.0.0.1"),
+                InstantSource.system());
+        PeerTls other = SelfSigned.in(folder.resolve("other"), List.of("127.0.0.1"),
+                InstantSource.system());
+        String url = MemberUrls.free("m2").clientUrl().replace("http", "https");
+        try (var secure = new ServerHere(folder.resolve("data"), "--listen-client-urls=" + url,
+                "--advertise-client-urls=" + url, "--client-cert-auth",
+                "--trusted-ca-file=" + own.certificateFile(),
+                "--cert-file=" + own.certificateFile(), "--key-file=" + own.keyFile())) {
+            assertThat(quick(secure.endpoint() + "," + server.endpoint(), withTls(own, own))
+                    .exitCode()).isZero();
+            assertThat(quick(url, withTls(other, own))).isEqualTo(UNDECIDED);
+            assertThat(quick(url, withTls(own, other))).isEqualTo(UNDECIDED);
+            assertThat(quick(url.replace("127.0.0.1", "localhost"), withTls(own, own)))
+                    .isEqualTo(UNDECIDED);
+        }
+    }
+
+    private static String withTls(PeerTls trusted, PeerTls shown) {
+        return "endpoint health --cacert=" + trusted.certificateFile() + " --cert="
+                + shown.certificateFile() + " --key=" + shown.keyFile();
     }
 
     @Test

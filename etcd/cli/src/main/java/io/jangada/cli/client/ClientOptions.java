@@ -132,6 +132,10 @@ public final class ClientOptions {
         return new Printer(Format.named(format), hex, out);
     }
 
+    ClientTls tls() {
+        return tls;
+    }
+
     Duration commandTimeout() {
         return commandTimeout;
     }

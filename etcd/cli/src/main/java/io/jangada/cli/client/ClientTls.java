@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -91,10 +92,20 @@ public final class ClientTls {
                 isEncrypted(scheme(endpoint)) ? withoutHttp2() : null));
     }
 
-    /** The address of an endpoint without TLS; empty unless it is only a host and a port. */
+    /** The address of an endpoint; empty unless it is only a host and a port. */
     Optional<URI> plainAddress(String endpoint) {
-        return tcpAddress(endpoint).filter(address -> !isEncrypted(scheme(endpoint))
-                && address(endpoint).equals(address.getHost() + ":" + address.getPort()));
+        return tcpAddress(endpoint).filter(
+                address -> address(endpoint).equals(address.getHost() + ":" + address.getPort()));
+    }
+
+    boolean encrypts(String endpoint) {
+        return isEncrypted(scheme(endpoint));
+    }
+
+    /** Reads the files for a {@link SmallConnection}. */
+    SSLContext smallContext() throws IOException {
+        requirePair();
+        return ClientContext.forJdk(authority, certificate, key, takesEveryone);
     }
 
     private static String scheme(String endpoint) {
@@ -141,10 +152,14 @@ public final class ClientTls {
         return context;
     }
 
-    private SslContext readContext() {
+    private void requirePair() {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new IllegalArgumentException("--cert and --key belong together");
         }
+    }
+
+    private SslContext readContext() {
+        requirePair();
         try {
             return ClientContext.of(authority, certificate, key, takesEveryone);
         } catch (IOException | IllegalArgumentException refused) {

@@ -11,9 +11,11 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A connection for a few short calls that succeed, without TLS. It loads neither gRPC nor Netty, which take most of a probe's time. It
+ * A connection for a few short calls that succeed. It loads neither gRPC nor Netty, which take most of a probe's time. It
  * decodes no headers, so it cannot tell why a call has failed. Its calls fit into the first windows of HTTP/2 (RFC 9113). Blocks; for one
  * thread.
  */
@@ -34,10 +36,15 @@ final class SmallConnection implements AutoCloseable {
     private final Socket socket = new Socket(Proxy.NO_PROXY);
     private final URI address;
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+    private final @Nullable SSLContext context;
+    private final int silenceMillisMax;
+    private @Nullable SmallTls tls;
     private int stream = -1;
 
-    /** Connects at its first call. */
-    SmallConnection(URI address) {
+    /** Connects at its first call; with TLS unless {@code context} is null. */
+    SmallConnection(URI address, @Nullable SSLContext context, int silenceMillisMax) {
+        this.context = context;
+        this.silenceMillisMax = silenceMillisMax;
         this.address = address;
         unsent.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         frame(SETTINGS, 0, 0, new byte[0]);
@@ -50,23 +57,39 @@ final class SmallConnection implements AutoCloseable {
      */
     byte[] call(String path, byte[] request) throws IOException {
         if (!socket.isConnected()) {
-            socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));
+            connect();
         }
         stream += 2;
         frame(HEADERS, END_HEADERS, stream,
-                literals(":method", "POST", ":scheme", "http", ":path", path, ":authority",
+                literals(":method", "POST", ":scheme", tls == null ? "http" : "https", ":path",
+                        path, ":authority",
                         address.getRawAuthority(),
                         "content-type", "application/grpc", "te", "trailers"));
         frame(DATA, END_STREAM, stream, ByteBuffer.allocate(PREFIX_BYTES + request.length)
                 .put((byte) 0).putInt(request.length).put(request).array());
-        unsent.writeTo(socket.getOutputStream());
+        if (tls == null) {
+            unsent.writeTo(socket.getOutputStream());
+        } else {
+            tls.write(unsent.toByteArray());
+        }
         unsent.reset();
-        byte[] body = body(new DataInputStream(socket.getInputStream()));
+        byte[] body = body(new DataInputStream(tls == null ? socket.getInputStream() : tls));
         if (body.length < PREFIX_BYTES || body[0] != 0
                 || ByteBuffer.wrap(body).getInt(1) != body.length - PREFIX_BYTES) {
             throw new IOException("the call has ended without one plain answer");
         }
         return Arrays.copyOfRange(body, PREFIX_BYTES, body.length);
+    }
+
+    private void connect() throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(silenceMillisMax);
+        socket.connect(new InetSocketAddress(address.getHost(), address.getPort()),
+                silenceMillisMax);
+        if (context != null) {
+            String host = address.getHost().replace("[", "").replace("]", "");
+            tls = new SmallTls(socket, context.createSSLEngine(host, address.getPort()));
+        }
     }
 
     private byte[] body(DataInputStream in) throws IOException {

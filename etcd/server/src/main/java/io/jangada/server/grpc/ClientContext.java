@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /** The TLS configuration of client programs, from the same options as etcd's. Pure functions that read files; they block. */
 public final class ClientContext {
@@ -24,12 +25,25 @@ public final class ClientContext {
      */
     public static SslContext of(String authority, String certificate, String key,
             boolean takesEveryone) throws IOException {
-        TlsClient client = new TlsClient(
+        return GrpcSslContexts
+                .configure(client(authority, certificate, key, takesEveryone).context(),
+                        SslProvider.JDK)
+                .build();
+    }
+
+    /** Like {@link #of}, for a program that uses the JDK's engines without Netty. */
+    public static SSLContext forJdk(String authority, String certificate, String key,
+            boolean takesEveryone) throws IOException {
+        return client(authority, certificate, key, takesEveryone).jdkContext();
+    }
+
+    private static TlsClient client(String authority, String certificate, String key,
+            boolean takesEveryone) {
+        return new TlsClient(
                 authority.isEmpty() ? Optional.empty() : Optional.of(Path.of(authority)),
                 certificate.isEmpty()
                         ? Optional.empty()
                         : Optional.of(new KeyFiles(Path.of(certificate), Path.of(key))),
                 takesEveryone ? TlsClient.Trust.ANYONE : TlsClient.Trust.AUTHORITIES);
-        return GrpcSslContexts.configure(client.context(), SslProvider.JDK).build();
     }
 }
