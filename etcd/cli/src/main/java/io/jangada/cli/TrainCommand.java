@@ -2,6 +2,7 @@
 package io.jangada.cli;
 
 import io.jangada.server.EtcdServer;
+import io.jangada.server.internal.LoopbackKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,12 +45,12 @@ final class TrainCommand implements Callable<Integer> {
         List<DemoMember.Address> trio = DemoPorts.any();
         List<String> plain = cluster(folder, trio, UnaryOperator.identity());
         List<DemoMember.Address> pair = DemoPorts.any().subList(0, 2);
-        Path tlsFolder = folder.resolve("tls");
-        String tls = cluster(tlsFolder, pair, TrainCommand::withTls).getFirst();
-        load(plain, tls);
+        Path keyFolder = folder.resolve("keys");
+        List<String> keys = LoopbackKeys.create(keyFolder);
+        List<String> tls = cluster(folder.resolve("tls"), pair, flags -> withTls(flags, keys));
+        load(plain, tls, keyFolder);
         restartFirst(DemoMember.flags(folder, trio.getFirst(), trio));
-        clientCommands(plain, "https://" + tls,
-                tlsFolder.resolve(pair.getFirst().name()).resolve("fixtures").resolve("client"));
+        clientCommands(plain, "https://" + tls.getFirst(), keyFolder);
     }
 
     /** Starts a cluster, and returns its endpoints once it is ready. */
@@ -72,18 +73,20 @@ final class TrainCommand implements Callable<Integer> {
         servers.getFirst().ready().get(5, TimeUnit.MINUTES);
     }
 
-    private static List<String> withTls(List<String> flags) {
+    private static List<String> withTls(List<String> flags, List<String> keyFlags) {
         return Stream.concat(flags.stream().map(flag -> flag.replace("http://", "https://")),
-                Stream.of("--auto-tls", "--peer-auto-tls")).toList();
+                Stream.concat(keyFlags.stream(), Stream.of("--peer-auto-tls"))).toList();
     }
 
-    private void load(List<String> endpoints, String tlsEndpoint)
+    private void load(List<String> endpoints, List<String> tlsEndpoints, Path keyFolder)
             throws IOException, InterruptedException {
         run("the load", new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
-                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED", "-cp",
                 System.getProperty("java.class.path"), "io.jangada.cli.TrainLoad",
-                String.join(",", endpoints), tlsEndpoint, Integer.toString(puts)));
+                String.join(",", endpoints), String.join(",", tlsEndpoints), keyFolder.toString(),
+                Integer.toString(puts)));
     }
 
     private static void clientCommands(List<String> endpoints, String tlsEndpoint, Path keyFolder)

@@ -1,13 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.api.etcd.KVGrpc;
-import io.jangada.api.etcd.PutRequest;
 import io.jangada.cli.bench.Bench;
 import io.jangada.cli.bench.Keys;
 import io.jangada.cli.bench.Operation;
@@ -15,13 +8,13 @@ import io.jangada.cli.bench.Pace;
 import io.jangada.cli.bench.Workload;
 import io.jangada.cli.client.EtcdClient;
 import io.jangada.cli.log.Logging;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class TrainLoad {
     private static final Logger LOGGER = LoggerFactory.getLogger(TrainLoad.class);
     /** Ends the load on a slow machine. */
-    private static final int ROUNDS_MAX = 5;
+    private static final int ROUNDS_MAX = 4;
     /** The calls of one kind in a round, where a single client makes them. */
     private static final int CALLS = 150;
     private static final int KEY_COUNT = 200;
@@ -48,14 +41,16 @@ final class TrainLoad {
 
     private TrainLoad() {}
 
-    /** The arguments are the endpoints of a cluster, an endpoint with TLS, and the number of plain puts after which the load ends. */
+    /** The arguments are the endpoints of a cluster, those of one with mTLS, its key folder, and the number of plain puts after which the load ends. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Logging.configure("warn", "json");
         List<String> endpoints = List.of(arguments[0].split(",", -1));
-        int puts = Integer.parseInt(arguments[2]);
-        try (var etcd = new EtcdClient(endpoints, TIMEOUT_MILLIS)) {
+        int puts = Integer.parseInt(arguments[3]);
+        try (var etcd = new EtcdClient(endpoints, TIMEOUT_MILLIS);
+                var kubernetes = new TrainKubernetes(List.of(arguments[1].split(",", -1)),
+                        arguments[2])) {
             send(etcd, Operation.PUT, 1); // Nobody has read yet, so the members become lazy.
-            withTls(arguments[1]);
+
             long answered = 0;
             for (int round = 0; round < ROUNDS_MAX && answered < puts; round++) {
                 try {
@@ -64,7 +59,11 @@ final class TrainLoad {
                     goOnWithout("JSON", failed);
                 }
                 send(etcd, Operation.MIXED, 64);
-                send(etcd, Operation.TXN, 64);
+                try {
+                    kubernetes.round();
+                } catch (ExecutionException failed) {
+                    goOnWithout("TLS", failed);
+                }
                 send(etcd, Operation.WATCH, 4);
                 send(etcd, Operation.SERIALIZABLE, 64);
                 answered += send(etcd, Operation.PUT, 256);
@@ -77,23 +76,6 @@ final class TrainLoad {
     private static void goOnWithout(String calls, Exception failure) {
         LOGGER.warn("the training goes on without some calls kind={} reason={}", calls,
                 failure.getMessage());
-    }
-
-    private static void withTls(String endpoint) throws IOException {
-        ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
-                .sslContext(GrpcSslContexts.forClient()
-                        .trustManager(InsecureTrustManagerFactory.INSTANCE).build())
-                .build();
-        try {
-            for (int i = 0; i < CALLS; i++) {
-                KVGrpc.newBlockingStub(channel).put(
-                        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
-            }
-        } catch (StatusRuntimeException failed) {
-            goOnWithout("TLS", failed);
-        } finally {
-            channel.shutdownNow();
-        }
     }
 
     private static void withJson(List<String> endpoints) throws IOException {
