@@ -62,7 +62,8 @@ final class PacedLoad implements AutoCloseable {
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         String key = ledger.newKey(write.name());
         // The releases store a value of this length in different rows.
-        ByteString value = Calls.bytes("value of " + key + (key.endsWith("7") ? ".".repeat(600) : ""));
+        ByteString value = Calls
+                .bytes("value of " + key + (key.endsWith("7") ? ".".repeat(600) : ""));
         switch (write) {
             case PUT -> {
                 kv.put(Calls.put(key, value).build());

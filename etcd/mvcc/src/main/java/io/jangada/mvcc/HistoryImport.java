@@ -84,8 +84,11 @@ public final class HistoryImport implements AutoCloseable {
             pending.put(Table.INDEX, Rows.milestone(Rows.indexOf(key), id.main(), id.sub()),
                     Rows.milestoneValue(id.type()));
         }
-        attach(key, latest.filter(Version::isPut).map(put -> Present.of(key, put, reads().reader()).keyValue().lease())
-                .orElse(0L), changed.lease());
+        attach(key,
+                latest.filter(Version::isPut)
+                        .map(put -> Present.of(key, put, reads().reader()).keyValue().lease())
+                        .orElse(0L),
+                changed.lease());
         flushIfFull();
     }
 
@@ -211,7 +214,9 @@ public final class HistoryImport implements AutoCloseable {
         flush();
         dropStrayLeaseKeys();
         // The hashes rely on a finished compaction. If the source has left a replaced put behind, this store compacts again.
-        long finished = firstReplacingRevision < finishedCompactRevision ? NEVER : finishedCompactRevision;
+        long finished = firstReplacingRevision < finishedCompactRevision
+                ? NEVER
+                : finishedCompactRevision;
         pending.put(Table.META, Rows.REVISION,
                 LiveBytes.row(revision, new Usage(historyBytes, leases), finished));
         if (compactRevision > NEVER) {

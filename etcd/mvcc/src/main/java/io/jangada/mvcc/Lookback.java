@@ -6,9 +6,9 @@ import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,11 +121,10 @@ final class Lookback implements AutoCloseable {
         if (ids.size() == 1) {
             return List.of(version(reader, ids.getFirst()));
         }
-        List<Version> found = new ArrayList<>(ids.size());
-        for (Optional<ByteString> row : reader.getAll(Table.HISTORY, ids.stream().map(ChangeId::row).toList())) {
-            found.add(checked(ids.get(found.size()), row));
-        }
-        return found;
+        List<Optional<ByteString>> rows = reader.getAll(Table.HISTORY,
+                ids.stream().map(ChangeId::row).toList());
+        return IntStream.range(0, ids.size()).mapToObj(i -> checked(ids.get(i), rows.get(i)))
+                .toList();
     }
 
     private static Version checked(ChangeId id, Optional<ByteString> row) {

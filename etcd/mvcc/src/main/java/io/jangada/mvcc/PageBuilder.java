@@ -69,7 +69,9 @@ final class PageBuilder {
                 unread.add(one.link().id());
             }
         }
-        Iterator<Version> read = (unread.isEmpty() ? List.<Version>of() : Lookback.versions(reader, unread)).iterator();
+        Iterator<Version> read = (unread.isEmpty()
+                ? List.<Version>of()
+                : Lookback.versions(reader, unread)).iterator();
         List<KeyValue> keyValues = new ArrayList<>(found.size());
         for (Present one : found) {
             keyValues.add(one.isWhole() ? one.keyValue() : read.next().keyValue());

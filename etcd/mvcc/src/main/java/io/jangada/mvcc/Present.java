@@ -14,7 +14,8 @@ record Present(Link link, KeyValue keyValue, int wholeBytes) {
     /** Decodes {@code put}, a row of {@code key}. It reads HISTORY only for a short row without numbers. */
     static Present of(ByteString key, Version put, BackendReader reader) {
         KeyValue keyValue = put.isInHistory()
-                ? put.withoutValue(key).orElseGet(() -> Lookback.version(reader, put.link().id()).keyValue())
+                ? put.withoutValue(key)
+                        .orElseGet(() -> Lookback.version(reader, put.link().id()).keyValue())
                 : put.keyValue();
         return new Present(put.link(), keyValue, put.keyValueBytes());
     }
@@ -25,6 +26,8 @@ record Present(Link link, KeyValue keyValue, int wholeBytes) {
 
     /** This put with its value. */
     Present whole(BackendReader reader) {
-        return isWhole() ? this : new Present(link, Lookback.version(reader, link.id()).keyValue(), wholeBytes);
+        return isWhole()
+                ? this
+                : new Present(link, Lookback.version(reader, link.id()).keyValue(), wholeBytes);
     }
 }

@@ -21,7 +21,8 @@ final class PreviousValues {
     void complete(RevisionEvents change, List<Event> into) {
         long bytesBefore = bytes;
         for (Event event : change.events()) {
-            if (event.previousChange().isPresent() && bytes - bytesBefore < revisionBytesMax && isRequested(event)) {
+            if (event.previousChange().isPresent() && bytes - bytesBefore < revisionBytesMax
+                    && isRequested(event)) {
                 into.add(event.withPrevious(view.before(event)));
                 bytes += into.getLast().bytes();
             } else {

@@ -131,8 +131,11 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
     }
 
-    private Optional<Present> presentAt(ByteString key, Version latest, long atRevision, Lookback lookback) {
-        ChangeId change = atRevision == revision ? latest.link().id() : lookback.find(key, latest.link(), atRevision);
+    private Optional<Present> presentAt(ByteString key, Version latest, long atRevision,
+            Lookback lookback) {
+        ChangeId change = atRevision == revision
+                ? latest.link().id()
+                : lookback.find(key, latest.link(), atRevision);
         if (!change.isPut()) {
             return Optional.empty();
         }
@@ -282,7 +285,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
                 Lookback lookback = new Lookback(reader, range)) {
             for (; rows.isValid() && !found.hasMore(); rows.next()) {
                 if (found.wantsMore()) {
-                    presentAt(rows.key(), Version.decode(rows.value()), at, lookback).ifPresent(found::add);
+                    presentAt(rows.key(), Version.decode(rows.value()), at, lookback)
+                            .ifPresent(found::add);
                 } else if (lookback.find(rows.key(), link(rows), at).isPut()) {
                     found.leaveOut();
                 }

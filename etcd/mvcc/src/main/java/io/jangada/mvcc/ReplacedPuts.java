@@ -11,7 +11,8 @@ import java.util.Arrays;
  */
 final class ReplacedPuts {
     /** A position takes 8 bytes, and several hashes may run at once. */
-    static final int COUNT_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 64 / Long.BYTES, 1, 1 << 26);
+    static final int COUNT_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 64 / Long.BYTES, 1,
+            1 << 26);
     private static final int SUB_BITS = 16;
 
     /** The puts' main and sub revisions, in ascending order. */
@@ -28,7 +29,8 @@ final class ReplacedPuts {
             return puts;
         }
         long from = Math.max(0, Math.min(revision, Compactor.finishedRevision(state)));
-        try (Cursor rows = state.reader().cursor(Table.HISTORY, Rows.historyFrom(from), Rows.historyFrom(revision + 1))) {
+        try (Cursor rows = state.reader().cursor(Table.HISTORY, Rows.historyFrom(from),
+                Rows.historyFrom(revision + 1))) {
             for (; rows.isValid() && puts.count < countMax; rows.next()) {
                 ChangeId previous = Reads.link(rows).previous();
                 if (previous.isPut() && previous.main() <= compactRevision && fits(previous)) {

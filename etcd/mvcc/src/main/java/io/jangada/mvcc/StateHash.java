@@ -37,7 +37,8 @@ final class StateHash {
     private static void addKeyValue(Reads reads, ByteString row, Checksum crc) {
         Version put = Version.decode(row);
         if (put.isInHistory()) {
-            Version.keyValueCrc(row).ifPresentOrElse(stated -> crc.addUnread(stated, put.keyValueBytes()),
+            Version.keyValueCrc(row).ifPresentOrElse(
+                    stated -> crc.addUnread(stated, put.keyValueBytes()),
                     () -> crc.add(Lookback.version(reads.reader(), put.link().id()).content()));
         } else {
             crc.add(put.content());

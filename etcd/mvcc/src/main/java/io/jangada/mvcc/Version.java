@@ -98,7 +98,9 @@ record Version(Link link, ByteString content) {
             }
             return in.isAtEnd()
                     ? OptionalInt.empty()
-                    : OptionalInt.of(crc(row.substring(0, in.getTotalBytesRead()).asReadOnlyByteBuffer()) ^ in.readFixed32());
+                    : OptionalInt
+                            .of(crc(row.substring(0, in.getTotalBytesRead()).asReadOnlyByteBuffer())
+                                    ^ in.readFixed32());
         } catch (IOException | IllegalArgumentException malformed) {
             throw new CorruptStoreException("version of " + row.size() + " bytes", malformed);
         }

@@ -265,7 +265,8 @@ public final class WatchHub implements CommitListener {
     private FanOut gatherNew(List<RevisionEvents> changes, Pending newest) {
         if (syncedIndex.wantsPrevious()) {
             try (ReadView view = store.view()) {
-                return gather(changes, newest.revision, new PreviousValues(syncedIndex, view, limits.previousBytesMax()),
+                return gather(changes, newest.revision,
+                        new PreviousValues(syncedIndex, view, limits.previousBytesMax()),
                         limits.pendingBytesMax() - newest.bytes);
             }
         }
@@ -334,9 +335,11 @@ public final class WatchHub implements CommitListener {
         Set<Watch> group = unsynced.sharing(first, slice.nextRevision(), limits.watchersPerStep());
         WatchIndex withPrevious = new WatchIndex();
         group.stream().filter(watch -> watch.request().withPrevious()).forEach(withPrevious::add);
-        List<RevisionEvents> changes = slice.changes().stream().dropWhile(change -> change.revision() < first.nextRevision()).toList();
+        List<RevisionEvents> changes = slice.changes().stream()
+                .dropWhile(change -> change.revision() < first.nextRevision()).toList();
         FanOut fanOut = gather(changes, slice.nextRevision() - 1,
-                new PreviousValues(withPrevious, view, limits.previousBytesMax()), limits.history().bytesMax());
+                new PreviousValues(withPrevious, view, limits.previousBytesMax()),
+                limits.history().bytesMax());
         group.removeIf(watch -> !watch.equals(first) && watch.nextRevision() > fanOut.revision());
         WatchIndex index = new WatchIndex();
         group.forEach(index::add);
@@ -350,7 +353,8 @@ public final class WatchHub implements CommitListener {
     }
 
     /** Gathers the events up to {@code lastRevision}. It stops early once it has read {@code bytesMax}: previous values may be large. */
-    private FanOut gather(List<RevisionEvents> changes, long lastRevision, PreviousValues previous, long bytesMax) {
+    private FanOut gather(List<RevisionEvents> changes, long lastRevision, PreviousValues previous,
+            long bytesMax) {
         List<Event> events = new ArrayList<>();
         for (RevisionEvents change : changes) {
             if (previous.bytes() >= bytesMax) {

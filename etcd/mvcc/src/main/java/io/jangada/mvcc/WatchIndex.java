@@ -37,7 +37,8 @@ final class WatchIndex {
         /** Whether a watcher wants {@code event} with the previous key-value. */
         boolean wantsPrevious(Event event) {
             return withPreviousCount > 0
-                    && watches.stream().anyMatch(watch -> watch.request().withPrevious() && watch.wants(event));
+                    && watches.stream().anyMatch(
+                            watch -> watch.request().withPrevious() && watch.wants(event));
         }
     }
 
@@ -86,7 +87,8 @@ final class WatchIndex {
     void remove(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            singles.computeIfPresent(range.key(), (ignored, group) -> leave(group, watch) ? null : group);
+            singles.computeIfPresent(range.key(),
+                    (ignored, group) -> leave(group, watch) ? null : group);
             return;
         }
         Node node = find(range);

@@ -103,7 +103,8 @@ public final class WriteTxn {
      * @throws IllegalArgumentException if the key is empty
      */
     public Optional<KeyValue> put(ByteString key, ByteString value, long leaseId) {
-        return Optional.ofNullable(write(key, value, leaseId, Content.KEYS_AND_VALUES)).map(Present::keyValue);
+        return Optional.ofNullable(write(key, value, leaseId, Content.KEYS_AND_VALUES))
+                .map(Present::keyValue);
     }
 
     /**
@@ -118,7 +119,8 @@ public final class WriteTxn {
     }
 
     /** Returns the previous put with at least {@code wanted}; null if the key is new. */
-    private @Nullable Present write(ByteString key, ByteString value, long leaseId, Content wanted) {
+    private @Nullable Present write(ByteString key, ByteString value, long leaseId,
+            Content wanted) {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("empty key");
         }
@@ -126,7 +128,9 @@ public final class WriteTxn {
             requireLease(leaseId);
         }
         Version latest = reads().currentRow(key).orElse(null);
-        Present previous = latest != null && latest.isPut() ? Present.of(key, latest, reader) : null;
+        Present previous = latest != null && latest.isPut()
+                ? Present.of(key, latest, reader)
+                : null;
         if (previous != null && wanted == Content.KEYS_AND_VALUES) {
             previous = previous.whole(reader);
         }
@@ -137,7 +141,9 @@ public final class WriteTxn {
                 : new KeyValue(key, before.createRevision(), main, before.version() + 1, value,
                         leaseId);
         ChangeId change = new ChangeId(main, events.size(), EventType.PUT);
-        Link link = latest == null ? Link.first(change) : latest.link().next(change, compactRevision);
+        Link link = latest == null
+                ? Link.first(change)
+                : latest.link().next(change, compactRevision);
         record(link, event(link, after, previous), changes);
         attach(key, before == null ? 0 : before.lease(), leaseId, changes);
         if (previous != null) {
@@ -334,7 +340,8 @@ public final class WriteTxn {
     void commitImported(ChangeId id, KeyValue changed) {
         ByteString key = changed.key();
         Optional<Version> latest = reads().currentRow(key);
-        Optional<KeyValue> before = latest.filter(Version::isPut).map(put -> Present.of(key, put, reader).keyValue());
+        Optional<KeyValue> before = latest.filter(Version::isPut)
+                .map(put -> Present.of(key, put, reader).keyValue());
         record(latest.map(version -> version.link().next(id, compactRevision))
                 .orElseGet(() -> Link.first(id)),
                 new Event(id.type(), changed, ChangeId.NONE), changes);
@@ -354,7 +361,8 @@ public final class WriteTxn {
     private void delete(Present present, Batch into) {
         KeyValue before = present.keyValue();
         long main = beginRevision + 1;
-        Link link = present.link().next(new ChangeId(main, events.size(), EventType.DELETE), compactRevision);
+        Link link = present.link().next(new ChangeId(main, events.size(), EventType.DELETE),
+                compactRevision);
         record(link, event(link, KeyValue.deleted(before.key(), main), present), into);
         attach(before.key(), before.lease(), 0, into);
         replacedBytes += Usage.changeBytes(present);
@@ -366,7 +374,9 @@ public final class WriteTxn {
      */
     private Event event(Link link, KeyValue after, @Nullable Present before) {
         EventType type = link.id().type();
-        Event earlier = link.previous().main() > beginRevision ? firstEvents().get(after.key()) : null;
+        Event earlier = link.previous().main() > beginRevision
+                ? firstEvents().get(after.key())
+                : null;
         if (earlier != null && earlier.previousChange().isEmpty()) {
             return new Event(type, after, earlier.previous().orElse(null));
         }

@@ -39,7 +39,9 @@ final class CountingBackend implements Backend {
             public Optional<ByteString> get(Table table, ByteString key) {
                 gets++;
                 historyGets += table == Table.HISTORY ? 1 : 0;
-                return hidesHistory && table == Table.HISTORY ? Optional.empty() : snapshot.get(table, key);
+                return hidesHistory && table == Table.HISTORY
+                        ? Optional.empty()
+                        : snapshot.get(table, key);
             }
 
             @Override

@@ -40,10 +40,13 @@ final class LongValuesTest {
         StoreContract.put(store, "other", "short");
         try (ReadView view = store.view()) {
             for (KeyRange range : List.of(KeyRange.prefix(bytes("key")), KeyRange.single(key(0)))) {
-                for (RangeOptions at : List.of(RangeOptions.LATEST, RangeOptions.LATEST.at(older))) {
-                    assertThat(view.range(range, at.returning(Content.KEYS)).keyValues()).isNotEmpty().allMatch(kv -> kv.version() == 2);
+                for (RangeOptions at : List.of(RangeOptions.LATEST,
+                        RangeOptions.LATEST.at(older))) {
+                    assertThat(view.range(range, at.returning(Content.KEYS)).keyValues())
+                            .isNotEmpty().allMatch(kv -> kv.version() == 2);
                     assertThat(view.range(range, at.returning(Content.COUNT)).count()).isPositive();
-                    assertThat(view.measure(range, at, Long.MAX_VALUE).bytes()).isGreaterThan(value("b").size());
+                    assertThat(view.measure(range, at, Long.MAX_VALUE).bytes())
+                            .isGreaterThan(value("b").size());
                 }
             }
         }
@@ -60,7 +63,8 @@ final class LongValuesTest {
         setAll(store, "c");
         backend.gets = 0;
         try (ReadView view = store.view()) {
-            assertThat(view.hashKv(view.compactRevision()).hash()).isNotEqualTo(view.stateHash() >>> Integer.SIZE);
+            assertThat(view.hashKv(view.compactRevision()).hash())
+                    .isNotEqualTo(view.stateHash() >>> Integer.SIZE);
         }
         assertThat(backend.gets).as("reads of META").isEqualTo(4);
     }
@@ -112,7 +116,8 @@ final class LongValuesTest {
     @Test
     void previousValuesBeyondTheMailboxLimitComeLater() {
         setAll(store, "a");
-        WatchHub hub = WatchHub.attach(store, loop, new WatchLimits(new HistoryLimits(10, 5_000), 1, 1_000, 10_000, 1_000, 1 << 20));
+        WatchHub hub = WatchHub.attach(store, loop,
+                new WatchLimits(new HistoryLimits(10, 5_000), 1, 1_000, 10_000, 1_000, 1 << 20));
         watch(hub, withPrevious(KeyRange.ALL), events);
         setAll(store, "");
         loop.runOne();
@@ -124,7 +129,8 @@ final class LongValuesTest {
     @Test
     void failedReadOfAPreviousValueLosesNoEvent() {
         setAll(store, "a");
-        watch(WatchHub.attach(store, loop, WatchLimits.DEFAULT), withPrevious(KeyRange.ALL), events);
+        watch(WatchHub.attach(store, loop, WatchLimits.DEFAULT), withPrevious(KeyRange.ALL),
+                events);
         setAll(store, "b");
         backend.hidesHistory = true;
         assertThatThrownBy(loop::runOne).isInstanceOf(CorruptStoreException.class);
@@ -160,7 +166,8 @@ final class LongValuesTest {
         try (BackendSnapshot state = backend.snapshot()) {
             return switch (shape) {
                 case WHOLE -> state.get(Table.HISTORY, link.id().row()).orElseThrow();
-                case WITHOUT_NUMBERS -> row.substring(0, Version.linkBytes(link) + 1 + Integer.BYTES);
+                case WITHOUT_NUMBERS ->
+                    row.substring(0, Version.linkBytes(link) + 1 + Integer.BYTES);
                 case WITHOUT_CRC -> row.substring(0, row.size() - Integer.BYTES);
             };
         }
@@ -170,7 +177,8 @@ final class LongValuesTest {
         Batch rows = new Batch();
         try (BackendSnapshot state = backend.snapshot()) {
             for (int i = 0; i < KEYS; i += 2) {
-                rows.put(Table.CURRENT, key(i), change.apply(state.get(Table.CURRENT, key(i)).orElseThrow()));
+                rows.put(Table.CURRENT, key(i),
+                        change.apply(state.get(Table.CURRENT, key(i)).orElseThrow()));
             }
         }
         backend.write(rows);
@@ -179,7 +187,8 @@ final class LongValuesTest {
 
     private static List<Object> figures(MvccStore of) {
         try (ReadView view = of.view()) {
-            return List.of(view.stateHash(), of.dbSizeInUseBytes(), view.range(KeyRange.ALL, RangeOptions.LATEST),
+            return List.of(view.stateHash(), of.dbSizeInUseBytes(),
+                    view.range(KeyRange.ALL, RangeOptions.LATEST),
                     view.range(KeyRange.ALL, RangeOptions.LATEST.returning(Content.KEYS)),
                     view.measure(KeyRange.ALL, RangeOptions.LATEST, 10_000));
         }

@@ -139,7 +139,8 @@ final class RandomRun {
                 assertThat(view.range(range, options)).as("seed %d", seed)
                         .isEqualTo(model.range(range, options, model.revision));
                 assertThat(view.hashKv(options.revision())).as("seed %d", seed)
-                        .isEqualTo(other.hashKv(options.revision())).isEqualTo(hashByLookUps(options.revision(), i));
+                        .isEqualTo(other.hashKv(options.revision()))
+                        .isEqualTo(hashByLookUps(options.revision(), i));
             }
             assertThat(view.leases()).isEqualTo(List.copyOf(model.leases.values()));
             for (long lease : model.leases.keySet()) {
@@ -159,7 +160,8 @@ final class RandomRun {
     private KvHash hashByLookUps(long revision, int replacedCountMax) {
         try (BackendSnapshot rows = store.backendSnapshot()) {
             Reads state = new Reads(rows, model.revision, model.compactRevision, KeyCounts.UNKNOWN);
-            return HistoryHash.of(state, state.resolved(revision), model.compactRevision, replacedCountMax);
+            return HistoryHash.of(state, state.resolved(revision), model.compactRevision,
+                    replacedCountMax);
         }
     }
 

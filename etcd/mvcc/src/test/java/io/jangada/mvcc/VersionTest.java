@@ -79,7 +79,8 @@ final class VersionTest {
         ByteString row = Version.current(link, keyValue, Version.encode(link, keyValue));
         String withoutCrc = HEADER + "00" + "00004010" + "02" + "04" + "07";
         int crc = ChecksumTest.crc(keyValue.encode());
-        assertThat(hex(row)).isEqualTo(withoutCrc + "%08x".formatted(Integer.reverseBytes(crc ^ ChecksumTest.crc(bytes(withoutCrc)))));
+        assertThat(hex(row)).isEqualTo(withoutCrc + "%08x"
+                .formatted(Integer.reverseBytes(crc ^ ChecksumTest.crc(bytes(withoutCrc)))));
         assertThat(Version.keyValueCrc(row)).hasValue(crc);
         assertThat(Version.keyValueCrc(bytes(withoutCrc))).isEmpty();
         assertThat(Version.decode(row).isInHistory()).isTrue();

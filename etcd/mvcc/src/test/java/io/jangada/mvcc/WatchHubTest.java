@@ -501,7 +501,8 @@ final class WatchHubTest {
                     ByteString key = key(random);
                     ByteString value = Rows.number(random.nextLong());
                     if (random.nextInt(8) == 0) { // The hub must read such a previous value itself.
-                        value = value.concat(ByteString.copyFrom(new byte[Version.REPEATED_BYTES_MAX]));
+                        value = value
+                                .concat(ByteString.copyFrom(new byte[Version.REPEATED_BYTES_MAX]));
                     }
                     model.put(key, value, 0, main);
                     txn.set(key, value, 0);

@@ -156,10 +156,12 @@ class SnapshotFaultTest {
                 ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
                 : Optional.empty());
         file.append(ByteBuffer.allocate(SnapshotTemporary.FORCE_BYTES - 1));
-        assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1)))
+                .isInstanceOf(IOException.class);
         disk.faults(DiskFaults.NONE);
         assertThatThrownBy(file::suspend).hasMessageContaining("earlier fsync");
-        assertThatThrownBy(() -> file.commitAs(DIRECTORY.resolve("large"))).hasMessageContaining("earlier fsync");
+        assertThatThrownBy(() -> file.commitAs(DIRECTORY.resolve("large")))
+                .hasMessageContaining("earlier fsync");
         file.abort();
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }

@@ -58,14 +58,17 @@ final class RocksSnapshot implements BackendSnapshot {
     }
 
     private static Optional<ByteString> row(byte @Nullable [] value) {
-        return value == null ? Optional.empty() : Optional.of(UnsafeByteOperations.unsafeWrap(value));
+        return value == null
+                ? Optional.empty()
+                : Optional.of(UnsafeByteOperations.unsafeWrap(value));
     }
 
     @Override
     public List<Optional<ByteString>> getAll(Table table, List<ByteString> keys) {
         List<Optional<ByteString>> rows = new ArrayList<>(keys.size());
         while (rows.size() < keys.size()) {
-            List<ByteString> next = keys.subList(rows.size(), Math.min(keys.size(), rows.size() + MULTI_GET_KEYS_MAX));
+            List<ByteString> next = keys.subList(rows.size(),
+                    Math.min(keys.size(), rows.size() + MULTI_GET_KEYS_MAX));
             for (byte[] value : multiGet(table, next)) {
                 // The Java API gives null for an unreadable row too. A single read reports the error.
                 rows.add(value == null ? get(table, keys.get(rows.size())) : row(value));
@@ -76,7 +79,8 @@ final class RocksSnapshot implements BackendSnapshot {
 
     private List<byte[]> multiGet(Table table, List<ByteString> keys) {
         try {
-            return database.multiGetAsList(readOptions, Collections.nCopies(keys.size(), backend.family(table)),
+            return database.multiGetAsList(readOptions,
+                    Collections.nCopies(keys.size(), backend.family(table)),
                     keys.stream().map(ByteString::toByteArray).toList());
         } catch (RocksDBException failed) {
             throw backend.failure("read of " + table, failed);

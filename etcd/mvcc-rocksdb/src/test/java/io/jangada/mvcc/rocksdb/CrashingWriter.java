@@ -17,7 +17,8 @@ final class CrashingWriter {
     static final int PUTS_PER_BATCH = 4;
     static final RocksLimits SMALL = new RocksLimits(1 << 20, 1 << 20, 64, 2, 1 << 20);
     /** On both sides of the limits for CURRENT and for the native buffer. Each key gets these sizes in turn. */
-    private static final int[] VALUE_BYTES = {10, 470, 520, 2_048, 100, 1_000, 300, NativeBatch.BUFFER_BYTES, 0};
+    private static final int[] VALUE_BYTES = {10, 470, 520, 2_048, 100, 1_000, 300,
+        NativeBatch.BUFFER_BYTES, 0};
     private static final int PERSIST_EVERY = 500;
 
     private CrashingWriter() {}

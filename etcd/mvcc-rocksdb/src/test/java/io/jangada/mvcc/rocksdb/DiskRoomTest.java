@@ -110,7 +110,8 @@ final class DiskRoomTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLongStallCountsAsAFullDiskIfMergesWaitOrSpaceIsShort(boolean mergesWait) throws Exception {
+    void aLongStallCountsAsAFullDiskIfMergesWaitOrSpaceIsShort(boolean mergesWait)
+            throws Exception {
         areMergesDelayed = mergesWait;
         isShort = !mergesWait;
         for (int i = 0; i < 2 * DiskRoom.ATTEMPTS_WITH_ROOM_MAX; i++) {

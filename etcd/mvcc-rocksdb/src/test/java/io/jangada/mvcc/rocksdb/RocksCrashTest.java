@@ -50,7 +50,8 @@ final class RocksCrashTest {
             assertThat(latest).hasSize(CrashingWriter.PUTS_PER_BATCH)
                     .allMatch(kv -> kv.version() == applied);
             for (long n = applied; n > 0; n -= 97) {
-                List<KeyValue> then = view.range(KeyRange.ALL, RangeOptions.LATEST.at(n + 1)).keyValues();
+                List<KeyValue> then = view.range(KeyRange.ALL, RangeOptions.LATEST.at(n + 1))
+                        .keyValues();
                 assertThat(then).hasSize(CrashingWriter.PUTS_PER_BATCH);
                 for (int i = 0; i < then.size(); i++) {
                     assertThat(then.get(i).value()).isEqualTo(CrashingWriter.value(n, i));
@@ -82,7 +83,8 @@ final class RocksCrashTest {
         damage(directory, "value that gets damaged");
         try (RocksBackend backend = RocksBackend.open(directory, RocksLimits.DEFAULT);
                 BackendSnapshot snapshot = backend.snapshot()) {
-            assertThatThrownBy(() -> snapshot.getAll(Table.CURRENT, List.of(key, key))).isInstanceOf(BackendException.class);
+            assertThatThrownBy(() -> snapshot.getAll(Table.CURRENT, List.of(key, key)))
+                    .isInstanceOf(BackendException.class);
             assertThatThrownBy(() -> snapshot.get(Table.CURRENT, key))
                     .isInstanceOf(BackendException.class);
             assertThatThrownBy(() -> snapshot

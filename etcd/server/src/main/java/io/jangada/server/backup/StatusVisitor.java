@@ -23,7 +23,8 @@ final class StatusVisitor implements BoltVisitor {
 
     private final CRC32C hash = new CRC32C();
     /** The 64-bit hashes of the existing keys, which suffice to distinguish ten million. Those take 200 MB; a HashSet takes 630 MB. */
-    private final LongObjectMap<Boolean> keys = new LongObjectHashMap<>(LongObjectHashMap.DEFAULT_CAPACITY, LOAD_FACTOR);
+    private final LongObjectMap<Boolean> keys = new LongObjectHashMap<>(
+            LongObjectHashMap.DEFAULT_CAPACITY, LOAD_FACTOR);
     private String current = "";
     private String version = "";
     private long revision;

@@ -160,7 +160,8 @@ final class KvWrites {
 
     private WriteCost plusValue(WriteCost cost, ByteString key) {
         try (ReadView view = member.store().viewInMemory()) {
-            RangeSize size = view.measure(KeyRange.single(key), RangeOptions.LATEST, Long.MAX_VALUE);
+            RangeSize size = view.measure(KeyRange.single(key), RangeOptions.LATEST,
+                    Long.MAX_VALUE);
             return size.count() == 0 ? cost : cost.plus(WriteCost.ofReturned(1, size.bytes()));
         } catch (NotInMemoryException onDisk) {
             return cost; // The size is not worth a reader thread. The transport counts the response when it exists.

@@ -92,7 +92,8 @@ class ScheduledWritesTest {
 
     @Test
     void requestTimeoutRunsAgainAfterAWriteStall() {
-        assertThat(floodDuringAStall(8)).allMatch(late -> late.status().isPresent() && !late.isOk());
+        assertThat(floodDuringAStall(8))
+                .allMatch(late -> late.status().isPresent() && !late.isOk());
     }
 
     /** Blocks the apply loop for a stall of 30 s, and for {@code laterSeconds} after it. */

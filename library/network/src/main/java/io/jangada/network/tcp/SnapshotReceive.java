@@ -121,7 +121,8 @@ final class SnapshotReceive implements Conversation {
         }
         ended = true;
         task(this::complete);
-        signLife((COMPLETION_STALLS_MAX + totalBytes / COMPLETION_BYTES_PER_STALL) * ACKS_PER_STALL);
+        signLife(
+                (COMPLETION_STALLS_MAX + totalBytes / COMPLETION_BYTES_PER_STALL) * ACKS_PER_STALL);
     }
 
     /**

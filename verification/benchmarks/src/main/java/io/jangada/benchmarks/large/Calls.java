@@ -50,7 +50,8 @@ final class Calls implements AutoCloseable {
     }
 
     /** Connects, and waits for the member's first response. */
-    static Calls open(EventLoop loop, int port, Certificates tls) throws IOException, InterruptedException {
+    static Calls open(EventLoop loop, int port, Certificates tls)
+            throws IOException, InterruptedException {
         Calls calls = new Calls(loop, new Connection(loop, port, tls));
         try {
             calls.status();
@@ -74,19 +75,23 @@ final class Calls implements AutoCloseable {
         return begin(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance());
     }
 
-    <Q extends MessageLite, R> R call(MethodDescriptor<Q, R> method, Q request) throws IOException, InterruptedException {
+    <Q extends MessageLite, R> R call(MethodDescriptor<Q, R> method, Q request)
+            throws IOException, InterruptedException {
         return await(begin(method, request));
     }
 
     <Q extends MessageLite, R> Future<R> begin(MethodDescriptor<Q, R> method, Q request) {
         CompletableFuture<R> response = new CompletableFuture<>();
-        Check parse = encoded -> response.complete(method.parseResponse(ByteString.copyFrom(encoded).newInput()));
-        loop.execute(() -> send(new Request<>(method, request, parse), Duration.ZERO, response, () -> {}));
+        Check parse = encoded -> response
+                .complete(method.parseResponse(ByteString.copyFrom(encoded).newInput()));
+        loop.execute(() -> send(new Request<>(method, request, parse), Duration.ZERO, response,
+                () -> {}));
         return response;
     }
 
     /** Sends {@code requests} with {@code clientCount} in flight, until the first error. The event loop calls the iterator. */
-    Totals load(int clientCount, Iterator<? extends Request<?>> requests) throws IOException, InterruptedException {
+    Totals load(int clientCount, Iterator<? extends Request<?>> requests)
+            throws IOException, InterruptedException {
         Load load = new Load(clientCount, requests);
         for (int client = 0; client < clientCount; client++) {
             loop.execute(load::next);
@@ -121,7 +126,8 @@ final class Calls implements AutoCloseable {
         }
     }
 
-    private <Q extends MessageLite> void send(Request<Q> request, Duration deadline, CompletableFuture<?> failing, Runnable succeeded) {
+    private <Q extends MessageLite> void send(Request<Q> request, Duration deadline,
+            CompletableFuture<?> failing, Runnable succeeded) {
         connection.useDeadline(deadline);
         connection.call(request.method(), request.message(), new Connection.Listener() {
             @Override
@@ -134,8 +140,10 @@ final class Calls implements AutoCloseable {
                 if (isOk) {
                     succeeded.run();
                 } else {
-                    failing.completeExceptionally(new IOException(request.method().getBareMethodName() + " failed: "
-                            + connection.firstFailure().orElse("the member closed the stream or the connection")));
+                    failing.completeExceptionally(
+                            new IOException(request.method().getBareMethodName() + " failed: "
+                                    + connection.firstFailure().orElse(
+                                            "the member closed the stream or the connection")));
                 }
             }
         });
@@ -145,9 +153,11 @@ final class Calls implements AutoCloseable {
         try {
             return result.get(Members.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
-            throw new IOException(Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
+            throw new IOException(
+                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
         } catch (TimeoutException hung) {
-            throw new IOException("no result after " + Members.PATIENCE.toMinutes() + " minutes", hung);
+            throw new IOException("no result after " + Members.PATIENCE.toMinutes() + " minutes",
+                    hung);
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 
 /** The steps that copy the first member's store: new members, and a backup with its restore. A hash verifies each copy. Main thread. */
 record Copies(Members members, Requests requests, Meter meter, Report report) {
+
     /** Beside the store, a step has this many copies on the disk at once: two files in transit, or a file and the new store. */
     static final int EXTRA_COUNT = 2;
     private static final int PUTS_PER_PAUSE = 20;
@@ -46,7 +47,8 @@ record Copies(Members members, Requests requests, Meter meter, Report report) {
         report.add("members with equal hashes", count);
     }
 
-    private void underWrites(Calls first, Meter.Work work) throws IOException, InterruptedException {
+    private void underWrites(Calls first, Meter.Work work)
+            throws IOException, InterruptedException {
         FutureTask<Boolean> done = new FutureTask<>(() -> {
             work.run();
             return true;
@@ -65,20 +67,24 @@ record Copies(Members members, Requests requests, Meter meter, Report report) {
             worker.join();
         }
         Calls.await(done);
-        report.say(count + " puts meanwhile; the slowest took " + TimeUnit.NANOSECONDS.toMillis(latencyNanosMax) + " ms");
+        report.say(count + " puts meanwhile; the slowest took "
+                + TimeUnit.NANOSECONDS.toMillis(latencyNanosMax) + " ms");
     }
 
     private void add(int member) throws IOException, InterruptedException {
         long id = change(ClusterGrpc.getMemberAddMethod(), MemberAddRequest.newBuilder()
-                .addPeerURLs(members.peerUrl(member)).setIsLearner(true).build()).getMember().getID();
+                .addPeerURLs(members.peerUrl(member)).setIsLearner(true).build()).getMember()
+                .getID();
         members.start(member);
-        try (Calls learner = members.connect(member); Calls first = members.connect(Members.FIRST)) {
+        try (Calls learner = members.connect(member);
+                Calls first = members.connect(Members.FIRST)) {
             long revision = first.revision();
             while (learner.revision() < revision) {
                 Thread.sleep(Members.PAUSE);
             }
         }
-        change(ClusterGrpc.getMemberPromoteMethod(), MemberPromoteRequest.newBuilder().setID(id).build());
+        change(ClusterGrpc.getMemberPromoteMethod(),
+                MemberPromoteRequest.newBuilder().setID(id).build());
     }
 
     void backUpAndRestore(Calls first) throws IOException, InterruptedException {
@@ -103,9 +109,11 @@ record Copies(Members members, Requests requests, Meter meter, Report report) {
                 connections.getLast().load(1, List.of(requests.get()).iterator()); // Waits for the last write.
             }
             meter.measure(numbers.size() + " hashes", () -> {
-                for (Future<HashKVResponse> begun : connections.stream().map(Calls::hash).toList()) {
+                for (Future<HashKVResponse> begun : connections.stream().map(Calls::hash)
+                        .toList()) {
                     HashKVResponse hash = Calls.await(begun);
-                    hashes.add(Integer.toUnsignedString(hash.getHash()) + " at revision " + hash.getHeader().getRevision());
+                    hashes.add(Integer.toUnsignedString(hash.getHash()) + " at revision "
+                            + hash.getHeader().getRevision());
                 }
             });
         } finally {
@@ -130,7 +138,8 @@ record Copies(Members members, Requests requests, Meter meter, Report report) {
                 MemberListRequest.newBuilder().setLinearizable(true).build());
         for (Member other : list.getMembersList()) {
             if (other.getID() != list.getHeader().getMemberId()) {
-                change(ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(other.getID()).build());
+                change(ClusterGrpc.getMemberRemoveMethod(),
+                        MemberRemoveRequest.newBuilder().setID(other.getID()).build());
             }
         }
         for (int member = Members.FIRST + 1; member < Members.COUNT_MAX; member++) {
@@ -139,7 +148,8 @@ record Copies(Members members, Requests requests, Meter meter, Report report) {
     }
 
     /* A cluster refuses a change until its members have been connected for some seconds, and a promotion while the learner lags. */
-    private <Q extends MessageLite, R> R change(MethodDescriptor<Q, R> method, Q request) throws IOException, InterruptedException {
+    private <Q extends MessageLite, R> R change(MethodDescriptor<Q, R> method, Q request)
+            throws IOException, InterruptedException {
         for (int attempt = 1;; attempt++) {
             Calls first = members.connect(Members.FIRST);
             try (first) {

@@ -7,7 +7,8 @@ package io.jangada.benchmarks.large;
  * @param anonymousBytes the peak of the largest process
  * @param diskBytes the peak of all files, by the file system's free space
  */
-record Cost(double cpuSeconds, double wallSeconds, long writtenBytes, long anonymousBytes, long diskBytes) {
+record Cost(double cpuSeconds, double wallSeconds, long writtenBytes, long anonymousBytes,
+        long diskBytes) {
     @Override
     public String toString() {
         return Report.number(cpuSeconds) + " s CPU, " + Report.number(wallSeconds) + " s wall, "

@@ -57,7 +57,8 @@ public final class Large implements Callable<Integer> {
 
     /** Runs the program and exits; the status is 1 if a step has failed. */
     public static void main(String[] arguments) {
-        Thread killer = new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly));
+        Thread killer = new Thread(
+                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly));
         Runtime.getRuntime().addShutdownHook(killer);
         System.exit(new CommandLine(new Large()).setCaseInsensitiveEnumValuesAllowed(true)
                 .setOverwrittenOptionsAllowed(true).execute(arguments));
@@ -83,7 +84,8 @@ public final class Large implements Callable<Integer> {
     }
 
     private void run(Server server, Report report) throws IOException, InterruptedException {
-        Path home = Files.createDirectories(parent.toAbsolutePath().resolve("large-" + server.name()));
+        Path home = Files
+                .createDirectories(parent.toAbsolutePath().resolve("large-" + server.name()));
         int failuresBefore = report.failureCount();
         try (Members members = new Members(this, server, home, report)) {
             new Trial(this, members, report).run();
@@ -96,7 +98,8 @@ public final class Large implements Callable<Integer> {
     }
 
     int keyCount() {
-        return (int) Math.round(gigabytes * KEYS_PER_GIGABYTE / Requests.FILL_KEYS) * Requests.FILL_KEYS;
+        return (int) Math.round(gigabytes * KEYS_PER_GIGABYTE / Requests.FILL_KEYS)
+                * Requests.FILL_KEYS;
     }
 
     private Server server(String text) {

@@ -39,10 +39,12 @@ final class Members implements AutoCloseable {
     private final Path home;
     private final Certificates tls;
     private final MemoryLimits limits;
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
+            EpollIoHandler.newFactory());
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
-    Members(Large options, Server server, Path home, Report report) throws IOException, InterruptedException {
+    Members(Large options, Server server, Path home, Report report)
+            throws IOException, InterruptedException {
         this.options = options;
         this.server = server;
         this.home = home;
@@ -58,16 +60,18 @@ final class Members implements AutoCloseable {
         if (isRunning(member)) {
             return;
         }
-        long quotaBytes = Math.max(QUOTA_BYTES_MIN, QUOTA_FACTOR * options.keyCount() * Requests.VALUE_BYTES);
-        launch(name(member), List.of(wrapper(member), server.serve(), identity(member), tls.serverFlags(),
-                List.of("--listen-client-urls=" + clientUrl(member),
-                        "--advertise-client-urls=" + clientUrl(member),
-                        "--listen-peer-urls=" + peerUrl(member),
-                        // With TLS, etcd serves gRPC faster on a port that does not serve HTTP too.
-                        "--listen-client-http-urls=" + url(clientPort(member) + 2),
-                        "--quota-backend-bytes=" + quotaBytes,
-                        "--initial-cluster-state=" + (joins(member) ? "existing" : "new")),
-                options.flags));
+        long quotaBytes = Math.max(QUOTA_BYTES_MIN,
+                QUOTA_FACTOR * options.keyCount() * Requests.VALUE_BYTES);
+        launch(name(member),
+                List.of(wrapper(member), server.serve(), identity(member), tls.serverFlags(),
+                        List.of("--listen-client-urls=" + clientUrl(member),
+                                "--advertise-client-urls=" + clientUrl(member),
+                                "--listen-peer-urls=" + peerUrl(member),
+                                // With TLS, etcd serves gRPC faster on a port that does not serve HTTP too.
+                                "--listen-client-http-urls=" + url(clientPort(member) + 2),
+                                "--quota-backend-bytes=" + quotaBytes,
+                                "--initial-cluster-state=" + (joins(member) ? "existing" : "new")),
+                        options.flags));
     }
 
     /** Waits until {@code member} serves, and returns a connection to it. */
@@ -80,7 +84,8 @@ final class Members implements AutoCloseable {
                 Thread.sleep(PAUSE);
             }
         }
-        throw new IOException(name(member) + " does not serve: " + processes.get(name(member)) + "; see " + log(name(member)));
+        throw new IOException(name(member) + " does not serve: " + processes.get(name(member))
+                + "; see " + log(name(member)));
     }
 
     /** Saves a backup of the first member. The tool is a client, and has no memory limit. */
@@ -92,7 +97,8 @@ final class Members implements AutoCloseable {
 
     /** Creates the directory of the restored member, within that member's memory limit. */
     void restore() throws IOException, InterruptedException {
-        runTool("restore", List.of(wrapper(RESTORED), server.restore(backup()), identity(RESTORED)));
+        runTool("restore",
+                List.of(wrapper(RESTORED), server.restore(backup()), identity(RESTORED)));
     }
 
     /** Shuts {@code member} down with SIGTERM. */
@@ -133,7 +139,9 @@ final class Members implements AutoCloseable {
     /* Unlike Files.walk, this tolerates files that a member deletes meanwhile. */
     private static long bytes(File file) {
         File[] children = file.listFiles();
-        return children == null ? file.length() : Stream.of(children).mapToLong(Members::bytes).sum();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(Members::bytes).sum();
     }
 
     long freeBytes() {
@@ -142,12 +150,14 @@ final class Members implements AutoCloseable {
 
     void requireFree(long bytes) throws IOException {
         if (freeBytes() < bytes) {
-            throw new IOException(home + " needs " + Report.gigabytes(bytes) + " of free space, and has "
-                    + Report.gigabytes(freeBytes()));
+            throw new IOException(
+                    home + " needs " + Report.gigabytes(bytes) + " of free space, and has "
+                            + Report.gigabytes(freeBytes()));
         }
     }
 
-    private void runTool(String name, List<List<String>> words) throws IOException, InterruptedException {
+    private void runTool(String name, List<List<String>> words)
+            throws IOException, InterruptedException {
         int status = awaitExit(launch(name, words));
         if (status != 0) {
             throw new IOException(name + " exited with status " + status + "; see " + log(name));
@@ -163,7 +173,8 @@ final class Members implements AutoCloseable {
 
     private Process launch(String name, List<List<String>> words) throws IOException {
         Process process = new ProcessBuilder(words.stream().flatMap(List::stream).toList())
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(name))).start();
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name))).start();
         processes.put(name, process);
         return process;
     }

@@ -32,13 +32,15 @@ final class MemoryLimits implements AutoCloseable {
             Path group = Files.createTempDirectory(ownGroup(), "jangada-large-");
             groups.add(group);
             boolean isV2 = Files.exists(group.resolve("cgroup.controllers"));
-            Files.writeString(group.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"), limitMib + "M");
+            Files.writeString(group.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"),
+                    limitMib + "M");
             Path swap = group.resolve(isV2 ? "memory.swap.max" : "memory.swappiness");
             if (Files.exists(swap)) {
                 Files.writeString(swap, "0");
             }
             report.say(member + " runs in a cgroup of " + limitMib + " MiB");
-            return List.of("sh", "-c", "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"", group.toString());
+            return List.of("sh", "-c", "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"",
+                    group.toString());
         } catch (IOException refused) {
             report.say(member + " gets no cgroup, so its page cache has no limit: " + refused);
             return List.of("env", "JANGADA_JAVA_OPTS=-XX:MaxRAM=" + limitMib + "m "
@@ -48,7 +50,8 @@ final class MemoryLimits implements AutoCloseable {
 
     /* Each line has a number, the controllers and a path. The line of cgroup v2 names no controllers (cgroups(7)). */
     private static Path ownGroup() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/cgroup")).stream().map(line -> line.split(":", 3))
+        return Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+                .map(line -> line.split(":", 3))
                 .filter(fields -> fields[1].equals("memory") || fields[1].isEmpty())
                 .max(Comparator.comparing(fields -> fields[1]))
                 .map(fields -> Path.of("/sys/fs/cgroup", fields[1], fields[2]))

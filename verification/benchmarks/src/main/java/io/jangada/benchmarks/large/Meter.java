@@ -44,7 +44,8 @@ final class Meter {
         LongAccumulator diskBytes = new LongAccumulator(Math::max, 0);
         try (ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor()) {
             var unused = sampler.scheduleWithFixedDelay(() -> {
-                members.pids().forEach(pid -> anonymousBytes.accumulate(figure(pid, "status", "RssAnon:") << 10));
+                members.pids().forEach(
+                        pid -> anonymousBytes.accumulate(figure(pid, "status", "RssAnon:") << 10));
                 diskBytes.accumulate(capacityBytes - members.freeBytes());
             }, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
             double cpuBefore = cpuSeconds();

@@ -62,14 +62,16 @@ final class Report {
     void printTable() {
         out.println("\n| | " + String.join(" | ", servers) + " |");
         out.println("|---|" + "--:|".repeat(servers.size()));
-        rows.forEach((row, cells) -> out.println(servers.stream().map(server -> cells.getOrDefault(server, ""))
-                .collect(Collectors.joining(" | ", "| " + row + " | ", " |"))));
+        rows.forEach((row, cells) -> out
+                .println(servers.stream().map(server -> cells.getOrDefault(server, ""))
+                        .collect(Collectors.joining(" | ", "| " + row + " | ", " |"))));
         out.flush();
     }
 
     static String number(double value) {
         String format = value < 10 ? "%.2f" : "%.1f";
-        return String.format(Locale.ROOT, value < 100 && value != Math.rint(value) ? format : "%,.0f", value);
+        return String.format(Locale.ROOT,
+                value < 100 && value != Math.rint(value) ? format : "%,.0f", value);
     }
 
     static String gigabytes(long bytes) {

@@ -39,7 +39,8 @@ final class Requests {
     Request<TxnRequest> fill(int number) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = number * FILL_KEYS; i < (number + 1) * FILL_KEYS; i++) {
-            txn.addSuccess(RequestOp.newBuilder().setRequestPut(putOf((int) (i * STRIDE % keyCount))));
+            txn.addSuccess(
+                    RequestOp.newBuilder().setRequestPut(putOf((int) (i * STRIDE % keyCount))));
         }
         return new Request<>(KVGrpc.getTxnMethod(), txn.build(), Check.NONE);
     }
@@ -53,11 +54,13 @@ final class Requests {
     }
 
     private PutRequest putOf(int key) {
-        return PutRequest.newBuilder().setKey(PodKeys.of(key)).setValue(values.next(random, VALUE_BYTES)).build();
+        return PutRequest.newBuilder().setKey(PodKeys.of(key))
+                .setValue(values.next(random, VALUE_BYTES)).build();
     }
 
     Request<RangeRequest> get() {
-        return checked(RangeRequest.newBuilder().setKey(PodKeys.of(random.nextInt(keyCount))).build(), 1);
+        return checked(
+                RangeRequest.newBuilder().setKey(PodKeys.of(random.nextInt(keyCount))).build(), 1);
     }
 
     Request<RangeRequest> page() {
@@ -70,7 +73,8 @@ final class Requests {
 
     private Request<RangeRequest> pageOf(RangeRequest.Builder range) {
         int first = random.nextInt(keyCount - PAGE_KEYS);
-        return checked(range.setKey(PodKeys.of(first)).setRangeEnd(PodKeys.END).setLimit(PAGE_KEYS).build(), keyCount - first);
+        return checked(range.setKey(PodKeys.of(first)).setRangeEnd(PodKeys.END).setLimit(PAGE_KEYS)
+                .build(), keyCount - first);
     }
 
     private static Request<RangeRequest> checked(RangeRequest range, int count) {
@@ -79,9 +83,11 @@ final class Requests {
             RangeResponse found = RangeResponse.parseFrom(encoded);
             if (found.getCount() != count || found.getKvsCount() != Math.min(count, PAGE_KEYS)
                     || !found.getKvs(0).getKey().equals(range.getKey())
-                    || found.getKvsList().stream().anyMatch(one -> one.getValue().size() != valueBytes)) {
+                    || found.getKvsList().stream()
+                            .anyMatch(one -> one.getValue().size() != valueBytes)) {
                 throw new IOException("a wrong response for " + range.getKey().toStringUtf8() + ": "
-                        + found.getKvsCount() + " keys, and a count of " + found.getCount() + " for " + count);
+                        + found.getKvsCount() + " keys, and a count of " + found.getCount()
+                        + " for " + count);
             }
         });
     }

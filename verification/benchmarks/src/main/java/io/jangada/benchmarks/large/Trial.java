@@ -49,10 +49,14 @@ final class Trial {
     }
 
     void run() throws IOException, InterruptedException {
-        int copyCount = options.steps.contains(Step.JOIN) || options.steps.contains(Step.BACKUP) ? 1 + Copies.EXTRA_COUNT : 1;
+        int copyCount = options.steps.contains(Step.JOIN) || options.steps.contains(Step.BACKUP)
+                ? 1 + Copies.EXTRA_COUNT
+                : 1;
         long neededBytes = copyCount * KEY_BYTES * options.keyCount();
-        report.say(Report.number(options.keyCount()) + " keys with " + options.values.text() + " values need at least "
-                + Report.gigabytes(neededBytes) + " for these steps; " + Report.gigabytes(members.freeBytes()) + " are free");
+        report.say(Report.number(options.keyCount()) + " keys with " + options.values.text()
+                + " values need at least "
+                + Report.gigabytes(neededBytes) + " for these steps; "
+                + Report.gigabytes(members.freeBytes()) + " are free");
         members.requireFree(neededBytes - members.usedBytes());
         for (Step step : EnumSet.copyOf(options.steps)) {
             copies.removeAll();
@@ -90,7 +94,8 @@ final class Trial {
     private void fill(Calls first) throws IOException, InterruptedException {
         long present = count(first);
         if (present >= options.keyCount()) {
-            throw new IOException("the store already has " + present + " keys: delete it, or leave fill out of --steps");
+            throw new IOException("the store already has " + present
+                    + " keys: delete it, or leave fill out of --steps");
         }
         int begin = (int) Math.max(0, present / Requests.FILL_KEYS - REFILLED_TRANSACTIONS);
         int count = options.keyCount() / Requests.FILL_KEYS - begin;
@@ -99,34 +104,47 @@ final class Trial {
             for (int part = 0; part < FILL_PARTS; part++) {
                 int end = begin + count * (part + 1) / FILL_PARTS;
                 Calls.Totals totals = first.load(FILL_CLIENTS,
-                        IntStream.range(begin + count * part / FILL_PARTS, end).mapToObj(requests::fill).iterator());
-                report.say("filled " + end * Requests.FILL_KEYS + " keys; the slowest transaction took "
+                        IntStream.range(begin + count * part / FILL_PARTS, end)
+                                .mapToObj(requests::fill).iterator());
+                report.say("filled " + end * Requests.FILL_KEYS
+                        + " keys; the slowest transaction took "
                         + TimeUnit.NANOSECONDS.toMillis(totals.latencyNanosMax()) + " ms");
             }
         });
         requireFilled(first);
         report.addTimes(name, cost);
-        report.add("bytes written for each byte put", (double) cost.writtenBytes() / count / Requests.FILL_KEYS / Requests.VALUE_BYTES);
+        report.add("bytes written for each byte put",
+                (double) cost.writtenBytes() / count / Requests.FILL_KEYS / Requests.VALUE_BYTES);
         report.add("disk after the fill, GB", members.usedBytes() / Report.GIGABYTE);
     }
 
-    private void singleKeys(String name, Calls first, Supplier<Request<?>> next) throws IOException, InterruptedException {
-        Meter.Work load = () -> first.load(CLIENTS, Stream.generate(next).limit(options.requestCount).iterator());
+    private void singleKeys(String name, Calls first, Supplier<Request<?>> next)
+            throws IOException, InterruptedException {
+        Meter.Work load = () -> first.load(CLIENTS,
+                Stream.generate(next).limit(options.requestCount).iterator());
         meter.measure(name + ", warm-up", load);
-        report.add(name + ", CPU µs", meter.measure(name, load).cpuSeconds() * 1e6 / options.requestCount);
+        report.add(name + ", CPU µs",
+                meter.measure(name, load).cpuSeconds() * 1e6 / options.requestCount);
     }
 
-    private void pages(String name, Calls first, Supplier<Request<?>> next) throws IOException, InterruptedException {
+    private void pages(String name, Calls first, Supplier<Request<?>> next)
+            throws IOException, InterruptedException {
         AtomicInteger count = new AtomicInteger();
         Meter.Work load = () -> {
             long beginNanos = System.nanoTime();
-            count.set(first.load(PAGE_CLIENTS, Stream.generate(next).limit(options.requestCount / REQUESTS_PER_PAGE)
-                    .takeWhile(ignored -> System.nanoTime() - beginNanos < PAGES_TIME_MAX.toNanos()).iterator()).count());
+            count.set(first
+                    .load(PAGE_CLIENTS,
+                            Stream.generate(next).limit(options.requestCount / REQUESTS_PER_PAGE)
+                                    .takeWhile(ignored -> System.nanoTime()
+                                            - beginNanos < PAGES_TIME_MAX.toNanos())
+                                    .iterator())
+                    .count());
         };
         meter.measure(name + ", warm-up", load);
         Cost cost = meter.measure(name, load);
         report.add(name + ", CPU ms", cost.cpuSeconds() * 1e3 / count.get());
-        report.add(name + ", wall ms", cost.wallSeconds() * 1e3 * Math.min(PAGE_CLIENTS, count.get()) / count.get());
+        report.add(name + ", wall ms",
+                cost.wallSeconds() * 1e3 * Math.min(PAGE_CLIENTS, count.get()) / count.get());
     }
 
     private void compactAndHash(Calls first) throws IOException, InterruptedException {
@@ -134,7 +152,8 @@ final class Trial {
         first.load(1, requests.puts(1)); // A member may remember the hash of its compact revision.
         Cost hash = meter.measure("HashKV", () -> Calls.await(first.hash()));
         report.add("compaction and `HashKV`, CPU s", compaction.cpuSeconds() + hash.cpuSeconds());
-        report.add("compaction and `HashKV`, wall s", compaction.wallSeconds() + hash.wallSeconds());
+        report.add("compaction and `HashKV`, wall s",
+                compaction.wallSeconds() + hash.wallSeconds());
     }
 
     private void steady(Calls first) throws IOException, InterruptedException {
@@ -143,18 +162,21 @@ final class Trial {
         Cost cost = meter.measure("puts with compactions", () -> {
             for (int round = 0; round < STEADY_ROUNDS; round++) {
                 Future<?> compaction = compact(first);
-                latencyNanosMax.accumulate(first.load(CLIENTS, requests.puts(putCount)).latencyNanosMax());
+                latencyNanosMax
+                        .accumulate(first.load(CLIENTS, requests.puts(putCount)).latencyNanosMax());
                 Calls.await(compaction);
             }
         });
-        report.add("put with compactions, CPU µs", cost.cpuSeconds() * 1e6 / STEADY_ROUNDS / putCount);
+        report.add("put with compactions, CPU µs",
+                cost.cpuSeconds() * 1e6 / STEADY_ROUNDS / putCount);
         report.add("slowest put with compactions, ms", latencyNanosMax.get() / 1e6);
     }
 
     private Future<?> compact(Calls first) throws IOException, InterruptedException {
         first.load(1, requests.puts(1)); // The current revision may be compacted already.
         return first.begin(KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(first.revision()).setPhysical(true).build());
+                CompactionRequest.newBuilder().setRevision(first.revision()).setPhysical(true)
+                        .build());
     }
 
     private void restart(Calls first) throws IOException, InterruptedException {
@@ -171,7 +193,8 @@ final class Trial {
     private void requireFilled(Calls first) throws IOException, InterruptedException {
         long count = count(first);
         if (count != options.keyCount()) {
-            throw new IOException("the store has " + count + " keys, but --gigabytes means " + options.keyCount());
+            throw new IOException("the store has " + count + " keys, but --gigabytes means "
+                    + options.keyCount());
         }
     }
 

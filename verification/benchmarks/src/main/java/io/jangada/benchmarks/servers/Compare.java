@@ -49,7 +49,8 @@ public final class Compare implements Callable<Integer> {
     List<Integer> sizes = List.of();
     @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, jangada, or NAME=PROGRAM for another build of Jangada.")
     List<String> servers = List.of();
-    @Option(names = "--workloads", split = ",", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: " + PLAIN_WORKLOADS + "; with --deployed: " + DEPLOYED_WORKLOADS)
+    @Option(names = "--workloads", split = ",", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: "
+            + PLAIN_WORKLOADS + "; with --deployed: " + DEPLOYED_WORKLOADS)
     private @Nullable List<Workload> workloads;
     @Option(names = "--value-bytes", description = "The size of a value; not for first and kubernetes. Default: 256, or 2048 with --deployed.")
     private @Nullable Integer valueBytes;
@@ -101,7 +102,8 @@ public final class Compare implements Callable<Integer> {
             }
             Path home = Files.createTempDirectory(parent, "jangada-compare");
             Results results = new Results(this, spec.commandLine().getErr());
-            results.announce("the members' data and logs are in " + home + ", and stay there after a failure");
+            results.announce("the members' data and logs are in " + home
+                    + ", and stay there after a failure");
             new Comparison(this, programs, home, results).run();
             out.println("Medians of " + runs + " run(s) of " + seconds() + " s, on "
                     + Runtime.getRuntime().availableProcessors() + " cores.");
@@ -128,19 +130,23 @@ public final class Compare implements Callable<Integer> {
 
     List<Workload> workloads() {
         String defaults = isDeployed ? DEPLOYED_WORKLOADS : PLAIN_WORKLOADS;
-        return workloads != null ? workloads : Stream.of(defaults.split(",")).map(Workload::parse).toList();
+        return workloads != null
+                ? workloads
+                : Stream.of(defaults.split(",")).map(Workload::parse).toList();
     }
 
     private void checkTable() {
         for (Workload workload : workloads()) {
             if (isDeployed ? !workload.operation().isDeployed() : !workload.operation().isPlain()) {
-                throw new CommandLine.ParameterException(spec.commandLine(), "--workloads " + workload.text()
-                        + (isDeployed ? " does not work with" : " needs") + " --deployed");
+                throw new CommandLine.ParameterException(spec.commandLine(),
+                        "--workloads " + workload.text()
+                                + (isDeployed ? " does not work with" : " needs") + " --deployed");
             }
         }
         for (String option : List.of("--keys", "--values")) {
             if (!isDeployed && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new CommandLine.ParameterException(spec.commandLine(), option + " needs --deployed");
+                throw new CommandLine.ParameterException(spec.commandLine(),
+                        option + " needs --deployed");
             }
         }
     }

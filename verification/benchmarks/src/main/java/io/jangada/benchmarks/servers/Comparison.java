@@ -105,10 +105,13 @@ final class Comparison {
         }
     }
 
-    private Cluster cluster(List<String> program, int members, int number) throws IOException, InterruptedException {
+    private Cluster cluster(List<String> program, int members, int number)
+            throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(home, "cluster");
-        Cluster cluster = new Cluster(Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
-                directory, options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members, 1);
+        Cluster cluster = new Cluster(
+                Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
+                directory, options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members,
+                1);
         if (options.isDeployed) {
             cluster.useTls(new Certificates(directory));
         }

@@ -77,7 +77,8 @@ public final class Connection extends Http2FrameAdapter {
     private record Call(Listener listener, ByteBuf unread) {}
 
     /** Connects to {@code port} on loopback, with TLS unless {@code tls} is null. Blocks, so do not call it on the loop. */
-    public Connection(EventLoop loop, int port, @Nullable Certificates tls) throws InterruptedException {
+    public Connection(EventLoop loop, int port, @Nullable Certificates tls)
+            throws InterruptedException {
         scheme = tls == null ? HttpScheme.HTTP : HttpScheme.HTTPS;
         codec.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -89,7 +90,8 @@ public final class Connection extends Http2FrameAdapter {
             @Override
             protected void initChannel(Channel channel) {
                 if (tls != null) {
-                    channel.pipeline().addLast(tls.client().newHandler(channel.alloc(), "localhost", port));
+                    channel.pipeline()
+                            .addLast(tls.client().newHandler(channel.alloc(), "localhost", port));
                 }
                 channel.pipeline().addLast(codec);
             }
@@ -115,7 +117,8 @@ public final class Connection extends Http2FrameAdapter {
     }
 
     /** Begins a call with one request. The call of a streaming method lasts until it is cancelled or the connection closes. */
-    public <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request, Listener listener) {
+    public <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request,
+            Listener listener) {
         if (!context.channel().isActive()) {
             context.executor().execute(() -> listener.ended(false));
             return;
@@ -141,7 +144,8 @@ public final class Connection extends Http2FrameAdapter {
 
     /* A real client sends the time that is left. That differs between calls, so HPACK's table does not have it. */
     private Http2Headers headers(MethodDescriptor<?, ?> method, int stream) {
-        Http2Headers fixed = headersByMethod.computeIfAbsent(method.getFullMethodName(), this::fixedHeaders);
+        Http2Headers fixed = headersByMethod.computeIfAbsent(method.getFullMethodName(),
+                this::fixedHeaders);
         if (deadlineMicros == 0 || method.getType() != MethodDescriptor.MethodType.UNARY) {
             return fixed;
         }
@@ -207,7 +211,8 @@ public final class Connection extends Http2FrameAdapter {
     /** Cancels the open calls, and keeps the connection. */
     void cancelCalls() {
         for (int stream : List.copyOf(calls.keySet())) {
-            var unused = codec.resetStream(context, stream, Http2Error.CANCEL.code(), context.newPromise());
+            var unused = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
+                    context.newPromise());
         }
         context.channel().flush();
     }

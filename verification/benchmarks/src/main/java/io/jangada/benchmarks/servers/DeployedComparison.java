@@ -25,12 +25,14 @@ final class DeployedComparison {
     }
 
     /** Measures {@code clusters}, which must be running and have no pods. */
-    void run(Map<String, Cluster> clusters, EventLoop loop) throws IOException, InterruptedException {
+    void run(Map<String, Cluster> clusters, EventLoop loop)
+            throws IOException, InterruptedException {
         List<Deployment> deployments = new ArrayList<>();
         Values first = options.values.getFirst();
         try {
             for (var cluster : clusters.entrySet()) {
-                Deployment deployment = new Deployment(cluster.getKey(), cluster.getValue(), loop, options);
+                Deployment deployment = new Deployment(cluster.getKey(), cluster.getValue(), loop,
+                        options);
                 deployments.add(deployment);
                 results.announce("filling " + deployment.server());
                 deployment.create(first);
@@ -51,29 +53,34 @@ final class DeployedComparison {
     }
 
     /* The workloads take turns, because a new kind of request makes the JVM discard code that it compiled for the others. */
-    private void warmUp(Deployment deployment, Values values) throws IOException, InterruptedException {
+    private void warmUp(Deployment deployment, Values values)
+            throws IOException, InterruptedException {
         results.announce("warming up " + deployment.server());
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.settleSeconds);
         List<Workload> cold = new ArrayList<>(options.workloads());
         for (int seconds = 0; seconds < options.warmUpSeconds()
-                || (!cold.isEmpty() && System.nanoTime() - endNanos < 0); seconds += WARM_UP_STEP_SECONDS) {
+                || (!cold.isEmpty()
+                        && System.nanoTime() - endNanos < 0); seconds += WARM_UP_STEP_SECONDS) {
             for (Workload workload : List.copyOf(cold)) {
                 Sample step = deployment.run(workload, values, WARM_UP_STEP_SECONDS);
                 results.addWarmUp(row(deployment, workload, values), step);
-                if (step.areMembersWarm() && seconds + WARM_UP_STEP_SECONDS >= options.warmUpSeconds()) {
+                if (step.areMembersWarm()
+                        && seconds + WARM_UP_STEP_SECONDS >= options.warmUpSeconds()) {
                     cold.remove(workload);
                 }
             }
         }
     }
 
-    private void compare(List<Deployment> deployments, Values values) throws IOException, InterruptedException {
+    private void compare(List<Deployment> deployments, Values values)
+            throws IOException, InterruptedException {
         List<Run> runs = new ArrayList<>();
         for (int number = 1; number <= options.runs; number++) {
             results.announce("run " + number + " with " + values.text());
             for (Workload workload : options.workloads()) {
                 for (Deployment deployment : deployments) {
-                    runs.add(new Run(deployment, workload, number, deployment.run(workload, values, options.seconds())));
+                    runs.add(new Run(deployment, workload, number,
+                            deployment.run(workload, values, options.seconds())));
                 }
             }
         }

@@ -29,7 +29,8 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    Deployment(String server, Cluster cluster, EventLoop loop, Compare options) throws IOException, InterruptedException {
+    Deployment(String server, Cluster cluster, EventLoop loop, Compare options)
+            throws IOException, InterruptedException {
         this.server = server;
         this.cluster = cluster;
         this.loop = loop;
@@ -59,15 +60,18 @@ final class Deployment implements AutoCloseable {
         return repeat("the fill", requests.fill(), requests.fillRequests());
     }
 
-    private Sample repeat(String name, Traffic traffic, int count) throws IOException, InterruptedException {
+    private Sample repeat(String name, Traffic traffic, int count)
+            throws IOException, InterruptedException {
         try (Load load = new Load(loop, connections, traffic)) {
             Meter meter = new Meter(cluster.processes());
             return finish(name, meter, load.repeat(count));
         }
     }
 
-    Sample run(Workload workload, Values values, int seconds) throws IOException, InterruptedException {
-        try (Load load = new Load(loop, connections, requests(values).traffic(workload.operation()))) {
+    Sample run(Workload workload, Values values, int seconds)
+            throws IOException, InterruptedException {
+        try (Load load = new Load(loop, connections,
+                requests(values).traffic(workload.operation()))) {
             Meter meter = new Meter(cluster.processes());
             Sample sample = finish(workload.text(), meter, load.run(workload, seconds));
             addStorageCost(values, sample, writes(workload) ? sample.tally().answers() : 0);
@@ -85,23 +89,27 @@ final class Deployment implements AutoCloseable {
             return sample;
         }
         return new Sample(sample.tally(),
-                sample.members().withStorageMicros(cost.micros * sample.tally().answers() / cost.writes),
+                sample.members()
+                        .withStorageMicros(cost.micros * sample.tally().answers() / cost.writes),
                 sample.generator(), sample.residentBytes());
     }
 
     private static boolean writes(Workload workload) {
-        return workload.operation() == Workload.Operation.PUT || workload.operation() == Workload.Operation.UPDATE;
+        return workload.operation() == Workload.Operation.PUT
+                || workload.operation() == Workload.Operation.UPDATE;
     }
 
     private void addStorageCost(Values values, Sample sample, long writes) {
-        storageCosts.merge(values, new StorageCost(sample.members().storageMicros(), writes), StorageCost::plus);
+        storageCosts.merge(values, new StorageCost(sample.members().storageMicros(), writes),
+                StorageCost::plus);
     }
 
     private PodRequests requests(Values values) {
         return new PodRequests(pods, values, options.valueBytes(), random.split());
     }
 
-    private Sample finish(String name, Meter meter, Tally tally) throws IOException, InterruptedException {
+    private Sample finish(String name, Meter meter, Tally tally)
+            throws IOException, InterruptedException {
         if (tally.errors() > 0) {
             throw new IOException(server + " had " + tally.errors() + " error(s) in " + name + ": "
                     + loop.submit(this::failure).sync().getNow());

@@ -13,7 +13,8 @@ final class JsonPuts {
     private JsonPuts() {}
 
     /** Puts one value after the other, on one connection. Overwrites {@code scratch}. */
-    static Tally run(String url, int seconds, Path scratch) throws IOException, InterruptedException {
+    static Tally run(String url, int seconds, Path scratch)
+            throws IOException, InterruptedException {
         Process curl = new ProcessBuilder("curl", "--silent", "--noproxy", "*", "--data",
                 "{\"key\":\"YQ==\",\"value\":\"Yg==\"}",
                 "--write-out", "%{stderr}%{http_code} %{time_total}\n",

@@ -78,7 +78,8 @@ final class Load implements AutoCloseable {
         for (int answers = 0; answers < count; answers++) {
             int before = answers;
             if (!await(() -> errors > 0 || latencyMicros.getTotalCount() > before)) {
-                throw new IOException("the cluster sent no response for " + PATIENCE.toSeconds() + " s");
+                throw new IOException(
+                        "the cluster sent no response for " + PATIENCE.toSeconds() + " s");
             }
         }
         return stop();

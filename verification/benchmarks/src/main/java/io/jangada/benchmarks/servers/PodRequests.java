@@ -4,9 +4,7 @@ package io.jangada.benchmarks.servers;
 import com.google.protobuf.Parser;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.Compare;
-import io.jangada.api.mvcc.Event;
 import io.jangada.api.etcd.KVGrpc;
-import io.jangada.api.mvcc.KeyValue;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
@@ -16,6 +14,8 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchResponse;
+import io.jangada.api.mvcc.Event;
+import io.jangada.api.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,9 +59,13 @@ final class PodRequests {
         return switch (operation) {
             case PUT -> this::put;
             case UPDATE -> new Updates();
-            case RANGE -> (connection, done) -> read(RangeRequest.newBuilder(), 1, connection, done);
-            case LIST, KEYS -> (connection, done) -> read(RangeRequest.newBuilder().setLimit(PAGE_KEYS)
-                    .setKeysOnly(operation == Workload.Operation.KEYS), RANGE_KEYS, connection, done);
+            case RANGE ->
+                (connection, done) -> read(RangeRequest.newBuilder(), 1, connection, done);
+            case LIST,
+                    KEYS ->
+                (connection, done) -> read(RangeRequest.newBuilder().setLimit(PAGE_KEYS)
+                        .setKeysOnly(operation == Workload.Operation.KEYS), RANGE_KEYS, connection,
+                        done);
             case FIRST, NEW, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES ->
                 throw new IllegalArgumentException(operation.text() + " has no requests for pods");
         };
@@ -93,7 +97,9 @@ final class PodRequests {
     /** A compaction of all history, which the member answers after it has removed the old versions. */
     Traffic compaction() {
         return (connection, done) -> connection.call(KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(pods.lastRevision()).setPhysical(true).build(), done);
+                CompactionRequest.newBuilder().setRevision(pods.lastRevision()).setPhysical(true)
+                        .build(),
+                done);
     }
 
     private void put(Connection connection, Connection.Listener done) {
@@ -104,20 +110,26 @@ final class PodRequests {
     }
 
     private PutRequest newPut(int pod) {
-        return PutRequest.newBuilder().setKey(pods.key(pod)).setValue(values.next(random, valueBytes)).build();
+        return PutRequest.newBuilder().setKey(pods.key(pod))
+                .setValue(values.next(random, valueBytes)).build();
     }
 
-    private void write(TxnRequest.Builder txn, Map<Integer, PutRequest> puts, Connection connection, Connection.Listener done) {
+    private void write(TxnRequest.Builder txn, Map<Integer, PutRequest> puts, Connection connection,
+            Connection.Listener done) {
         puts.values().forEach(put -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
-        connection.call(KVGrpc.getTxnMethod(), txn.build(), checked(TxnResponse.parser(), done, response -> {
-            if (!response.getSucceeded()) {
-                throw new IOException("a comparison with the last acknowledged revision failed");
-            }
-            puts.forEach((pod, put) -> pods.written(pod, put.getValue(), response.getHeader().getRevision()));
-        }));
+        connection.call(KVGrpc.getTxnMethod(), txn.build(),
+                checked(TxnResponse.parser(), done, response -> {
+                    if (!response.getSucceeded()) {
+                        throw new IOException(
+                                "a comparison with the last acknowledged revision failed");
+                    }
+                    puts.forEach((pod, put) -> pods.written(pod, put.getValue(),
+                            response.getHeader().getRevision()));
+                }));
     }
 
-    private void read(RangeRequest.Builder range, int count, Connection connection, Connection.Listener done) {
+    private void read(RangeRequest.Builder range, int count, Connection connection,
+            Connection.Listener done) {
         int first = random.nextInt(pods.count() - count + 1);
         if (count > 1) {
             range.setRangeEnd(PodKeys.of(first + count));
@@ -127,7 +139,8 @@ final class PodRequests {
                 response -> pods.check(request, first, count, response)));
     }
 
-    private static <R> Connection.Listener checked(Parser<R> parser, Connection.Listener done, Check<R> check) {
+    private static <R> Connection.Listener checked(Parser<R> parser, Connection.Listener done,
+            Check<R> check) {
         return new Connection.Listener() {
             private boolean isChecked;
 
@@ -162,8 +175,10 @@ final class PodRequests {
             open.set(pod);
             TxnRequest.Builder txn = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(pods.key(pod))
-                            .setTarget(Compare.CompareTarget.MOD).setModRevision(pods.revision(pod)))
-                    .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(pods.key(pod))));
+                            .setTarget(Compare.CompareTarget.MOD)
+                            .setModRevision(pods.revision(pod)))
+                    .addFailure(RequestOp.newBuilder()
+                            .setRequestRange(RangeRequest.newBuilder().setKey(pods.key(pod))));
             write(txn, Map.of(pod, newPut(pod)), connection, isOk -> {
                 open.clear(pod);
                 done.ended(isOk);

@@ -2,9 +2,9 @@
 package io.jangada.benchmarks.servers;
 
 import com.google.protobuf.ByteString;
-import io.jangada.api.mvcc.KeyValue;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.mvcc.KeyValue;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -48,19 +48,22 @@ final class Pods {
     }
 
     /** Throws unless {@code response} is right for a request whose range has {@code count} pods, from {@code first} on. No write may be open. */
-    void check(RangeRequest request, int first, int count, RangeResponse response) throws IOException {
+    void check(RangeRequest request, int first, int count, RangeResponse response)
+            throws IOException {
         long returned = request.getLimit() == 0 ? count : Math.min(count, request.getLimit());
         if (response.getKvsCount() != returned || response.getCount() != count
                 || response.getMore() != (returned < count)) {
             throw new IOException("a range returned " + response.getKvsCount() + " of "
-                    + response.getCount() + " keys with more=" + response.getMore() + ", and not " + returned + " of " + count);
+                    + response.getCount() + " keys with more=" + response.getMore() + ", and not "
+                    + returned + " of " + count);
         }
         int pod = first;
         for (KeyValue found : response.getKvsList()) {
             boolean isValueRight = request.getKeysOnly()
                     ? found.getValue().isEmpty()
                     : checksum(found.getValue()) == checksums[pod];
-            if (!isValueRight || found.getModRevision() != revisions[pod] || !found.getKey().equals(key(pod))) {
+            if (!isValueRight || found.getModRevision() != revisions[pod]
+                    || !found.getKey().equals(key(pod))) {
                 throw new IOException("a range did not return " + key(pod).toStringUtf8()
                         + " as written at revision " + revisions[pod]);
             }

@@ -75,7 +75,8 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
 
     /** The time of RocksDB's flushes and merges. */
     long storageMicros() {
-        return kinds().stream().filter(kind -> kind.startsWith(STORAGE)).mapToLong(this::micros).sum();
+        return kinds().stream().filter(kind -> kind.startsWith(STORAGE)).mapToLong(this::micros)
+                .sum();
     }
 
     /** This time, with another value for {@link #storageMicros}. */

@@ -46,7 +46,8 @@ final class Results {
 
     /** Tells the user which step begins. */
     void announce(String step) {
-        progress.println(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos) + " s: " + step);
+        progress.println(
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos) + " s: " + step);
     }
 
     void addRun(Row row, int run, Sample sample) throws IOException {
@@ -91,11 +92,14 @@ final class Results {
         out.print("\n| members | workload | " + servers.getFirst() + ", CPU µs |");
         servers.stream().skip(1).forEach(server -> out.print(" " + server + ", share (range) |"));
         out.println("\n|--:|---|" + "--:|".repeat(servers.size()));
-        runs.keySet().stream().filter(row -> row.server.equals(servers.getFirst())).forEach(first -> {
-            out.printf(Locale.ROOT, "| %d | %s | %.0f |", first.members, first.workload, median(first, Sample::microsPerAnswer));
-            runs.keySet().stream().filter(first::isBeside).skip(1).forEach(row -> printShare(out, row, first));
-            out.println();
-        });
+        runs.keySet().stream().filter(row -> row.server.equals(servers.getFirst()))
+                .forEach(first -> {
+                    out.printf(Locale.ROOT, "| %d | %s | %.0f |", first.members, first.workload,
+                            median(first, Sample::microsPerAnswer));
+                    runs.keySet().stream().filter(first::isBeside).skip(1)
+                            .forEach(row -> printShare(out, row, first));
+                    out.println();
+                });
     }
 
     /** Prints the ratio of the medians, and the lowest and highest ratio of two runs with the same number. */
@@ -105,7 +109,8 @@ final class Results {
         DoubleSummaryStatistics shares = IntStream.range(0, micros.length)
                 .mapToDouble(run -> micros[run] / firstMicros[run]).summaryStatistics();
         out.printf(Locale.ROOT, " %.2f (%.2f to %.2f) |",
-                median(row, Sample::microsPerAnswer) / median(first, Sample::microsPerAnswer), shares.getMin(), shares.getMax());
+                median(row, Sample::microsPerAnswer) / median(first, Sample::microsPerAnswer),
+                shares.getMin(), shares.getMax());
     }
 
     private static void printHead(PrintWriter out, String... columns) {

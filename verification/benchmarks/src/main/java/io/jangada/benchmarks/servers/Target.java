@@ -14,7 +14,8 @@ enum Target {
     private static final int CONNECTIONS_PER_MEMBER = 3;
 
     /** Opens connections to these members in turn. The caller closes them. */
-    List<Connection> connect(Cluster cluster, EventLoop loop) throws IOException, InterruptedException {
+    List<Connection> connect(Cluster cluster, EventLoop loop)
+            throws IOException, InterruptedException {
         List<Integer> members = switch (this) {
             case ALL -> IntStream.range(0, cluster.clients().size()).boxed().toList();
             case LEADER -> List.of(cluster.leader());

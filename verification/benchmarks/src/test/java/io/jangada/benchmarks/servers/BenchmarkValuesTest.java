@@ -32,19 +32,23 @@ class BenchmarkValuesTest {
                 values.next(random, VALUE_BYTES).writeTo(block);
             }
         }
-        assertThat((double) compressed.size() / count / VALUE_BYTES).isCloseTo(share, within(share / 5));
+        assertThat((double) compressed.size() / count / VALUE_BYTES).isCloseTo(share,
+                within(share / 5));
     }
 
     @ParameterizedTest
     @EnumSource
     void valuesDifferAndHaveAnySize(Values values) {
-        assertThat(Stream.generate(() -> values.next(random, VALUE_BYTES)).limit(1_000).distinct()).hasSize(1_000);
-        assertThat(IntStream.of(0, 1, 130, 5_000)).allMatch(bytes -> values.next(random, bytes).size() == bytes);
+        assertThat(Stream.generate(() -> values.next(random, VALUE_BYTES)).limit(1_000).distinct())
+                .hasSize(1_000);
+        assertThat(IntStream.of(0, 1, 130, 5_000))
+                .allMatch(bytes -> values.next(random, bytes).size() == bytes);
     }
 
     @Test
     void keysHaveTheOrderOfTheirNumbers() {
         assertThat(IntStream.concat(IntStream.range(0, 10_000), IntStream.of(Integer.MAX_VALUE))
-                .mapToObj(PodKeys::of).map(ByteString::toStringUtf8)).isSorted().doesNotHaveDuplicates();
+                .mapToObj(PodKeys::of).map(ByteString::toStringUtf8)).isSorted()
+                .doesNotHaveDuplicates();
     }
 }

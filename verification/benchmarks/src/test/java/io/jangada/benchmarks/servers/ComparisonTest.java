@@ -38,8 +38,10 @@ class ComparisonTest {
     @Tag("thorough")
     @Test
     void deployedListsReturnWhatUpdatesWrote(@TempDir Path folder) {
-        assertThat(compareDeployed(folder, "--workloads=update:4,list:2")).as("%s", output).isZero();
-        assertThat(output.toString()).containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$");
+        assertThat(compareDeployed(folder, "--workloads=update:4,list:2")).as("%s", output)
+                .isZero();
+        assertThat(output.toString())
+                .containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$");
         assertThat(folder).isEmptyDirectory();
     }
 
@@ -47,13 +49,17 @@ class ComparisonTest {
     @Test
     void refusedRequestFailsTheDeployedComparison(@TempDir Path folder) {
         assertThat(compareDeployed(folder, "--flag=--max-txn-ops=1")).isOne();
-        assertThat(output.toString()).contains("in the fill: gRPC status 3").doesNotContain("Medians");
+        assertThat(output.toString()).contains("in the fill: gRPC status 3")
+                .doesNotContain("Medians");
     }
 
     @Test
     void meanStorageCostReplacesTheMeasuredOne() {
-        ProcessorTime charged = new ProcessorTime(100, Map.of("1", new ProcessorTime.OfThread("apply", 70),
-                "2", new ProcessorTime.OfThread("rocksdb:low", 20), "3", new ProcessorTime.OfThread("rocksdb:high", 10))).withStorageMicros(50);
+        ProcessorTime charged = new ProcessorTime(100,
+                Map.of("1", new ProcessorTime.OfThread("apply", 70),
+                        "2", new ProcessorTime.OfThread("rocksdb:low", 20), "3",
+                        new ProcessorTime.OfThread("rocksdb:high", 10)))
+                .withStorageMicros(50);
         assertThat(charged.micros()).isEqualTo(120);
         assertThat(charged.storageMicros()).isEqualTo(50);
     }
@@ -62,7 +68,8 @@ class ComparisonTest {
     @CsvSource({"--workloads=put:0, put:0 is not", "--workloads=get:1, get:1 is not",
         "--runs=0, --runs 0 is below 1", "--servers=x, --servers x is not",
         "--workloads=list:1, list:1 needs --deployed", "--values=random, --values needs --deployed",
-        "--deployed --workloads=new:1, new:1 does not work with --deployed", "--deployed --keys=549, --keys 549 is below 550"})
+        "--deployed --workloads=new:1, new:1 does not work with --deployed",
+        "--deployed --keys=549, --keys 549 is below 550"})
     void badOptionIsNamed(String option, String message) {
         assertThat(compare(option.split(" "))).isEqualTo(2);
         assertThat(output.toString()).contains(message);
@@ -79,7 +86,8 @@ class ComparisonTest {
     private int compareDeployed(Path folder, String option) {
         assumeInstalled("etcd");
         assumeInstalled("openssl");
-        return compare("--deployed", "--servers=etcd", "--members=1", "--keys=550", "--values=objects", "--runs=1", "--seconds=1",
+        return compare("--deployed", "--servers=etcd", "--members=1", "--keys=550",
+                "--values=objects", "--runs=1", "--seconds=1",
                 "--warm-up=0", "--settle=0", "--dir=" + folder, option);
     }
 

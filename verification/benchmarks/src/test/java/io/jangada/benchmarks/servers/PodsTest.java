@@ -40,11 +40,13 @@ class PodsTest {
 
     @Test
     void valueInAKeysOnlyPageIsRejected() {
-        assertThatIOException().isThrownBy(() -> pods.check(PAGE.toBuilder().setKeysOnly(true).build(), 0, 2, page(pod()).build()));
+        assertThatIOException().isThrownBy(() -> pods
+                .check(PAGE.toBuilder().setKeysOnly(true).build(), 0, 2, page(pod()).build()));
     }
 
     static Stream<RangeResponse.Builder> wrongPages() {
-        return Stream.of(page(pod().setValue(OLD)), page(pod().setModRevision(6)), page(pod().setKey(PodKeys.of(1))),
+        return Stream.of(page(pod().setValue(OLD)), page(pod().setModRevision(6)),
+                page(pod().setKey(PodKeys.of(1))),
                 page(pod()).clearKvs(), page(pod()).setCount(1), page(pod()).setMore(false));
     }
 

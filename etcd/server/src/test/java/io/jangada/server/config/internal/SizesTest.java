@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SizesTest {
     @ParameterizedTest
     @CsvSource({"64, 32, 3, 4, 1", "192, 52, 3, 6, 1", "768, 512, 24, 24, 16",
-        "1280, 1024, 32, 32, 16", "2048, 1024, 256, 64, 16", "2048, 1792, 32, 32, 16", "8192, 4096, 1280, 64, 16"})
+        "1280, 1024, 32, 32, 16", "2048, 1024, 256, 64, 16", "2048, 1792, 32, 32, 16",
+        "8192, 4096, 1280, 64, 16"})
     void cachesFollowTheMemory(long memoryMib, long heapMib, long blocksMib, long buffersMib,
             long keysMib) {
         Sizes sizes = new Sizes(memoryMib << 20, heapMib << 20, 2);
