@@ -62,7 +62,7 @@ public final class ApplyBatch {
 
     /**
      * The approximate memory that the changes take until the batch ends: keys, values, previous
-     * values and events.
+     * values and events. After {@link WriteTxn#set}, it may differ between stores with the same history.
      */
     public long eventBytes() {
         return eventBytes;

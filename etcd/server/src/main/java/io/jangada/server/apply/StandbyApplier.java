@@ -202,7 +202,8 @@ final class StandbyApplier {
                 });
             } else {
                 requireKeys(writes);
-                new TxnApplier(txn, batch.compactRevision(), allowance)
+                // The size of the events ends a replay. So it must not depend on the release, or on how a member has stored the values.
+                new TxnApplier(txn, batch.compactRevision(), allowance).readingAllPrevious()
                         .txn(TxnRequest.newBuilder().addAllSuccess(writes.getOpsList()).build());
             }
             return txn;

@@ -30,12 +30,19 @@ final class TxnApplier {
     private final TxnReader reader;
     /** Limits the memory for the key-values that the request returns, deletes or writes again. */
     private final Allowance allowance;
+    private boolean readsAllPrevious;
 
     TxnApplier(WriteTxn txn, long compactRevision, Allowance allowance) {
         this.txn = txn;
         this.allowance = allowance;
         this.reader = new TxnReader(RangeReader.Source.of(txn), txn.beginRevision(),
                 compactRevision, allowance);
+    }
+
+    /** Gives each put's event its previous value, even if the response does not need it. Returns this applier. */
+    TxnApplier readingAllPrevious() {
+        readsAllPrevious = true;
+        return this;
     }
 
     PutResponse put(PutRequest put) {
@@ -68,6 +75,8 @@ final class TxnApplier {
                 allowance.take(previous);
                 response.setPrevKv(KvMessages.message(previous));
             });
+        } else if (readsAllPrevious) {
+            txn.put(put.getKey(), value, lease);
         } else {
             txn.set(put.getKey(), value, lease);
         }
