@@ -82,7 +82,7 @@ class LauncherMemoryTest {
     @Test
     void clientCommandStaysWithinTheContainerAndKeepsTheCheapCollector() {
         launcher.containerMib(192);
-        assertThat(launcher.options("etcdctl", "get", "k")).contains(heap(64));
+        assertThat(launcher.options("etcdctl", "get", "k")).contains(heap(52));
 
         launcher.containerMib(4096);
         assertThat(launcher.options("etcdctl", "get", "k")).contains("-XX:+UseSerialGC");
