@@ -87,6 +87,13 @@ final class Frames {
         flushSoon();
     }
 
+    /** Whether flow control lets {@code stream} send data now. */
+    boolean hasWindow(Http2Stream stream) {
+        var flow = codec.encoder().flowController();
+        return flow.windowSize(stream) > 0
+                && flow.windowSize(codec.connection().connectionStream()) > 0;
+    }
+
     /** Writes a {@link ShortAnswer}. {@code written} runs before Netty closes the stream. */
     void whole(Http2Stream stream, ByteBuf message, ChannelFutureListener written) {
         ChannelPromise promise = context.newPromise().addListener((ChannelFuture done) -> {

@@ -194,9 +194,10 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
         });
     }
 
+    /* The headers of a short answer leave with its first byte. Without a window, they must leave alone (RFC 9113, 5.2.1). */
     private boolean isShort(ByteBuf data, Status status, Metadata trailers) {
         return hasPlainHead && CallHeaders.isPlainEnd(status, trailers)
-                && data.readableBytes() <= ShortAnswer.BYTES_MAX;
+                && data.readableBytes() <= ShortAnswer.BYTES_MAX && frames.hasWindow(stream);
     }
 
     /* The end of the call also ends the message's turn. */
