@@ -210,7 +210,7 @@ Change(l, m) ==
     /\ UNCHANGED <<volatile, world, committed>>
 
 (* A leader that gives up its vote may then have the longest log, and refuse the only candidate. *)
-\* Class: Proposer
+\* Class: Proposals
 Command(l) ==
     /\ Commands /\ leads[l] /\ ~MayChange(l)
     /\ Propose(l, Last(disk[l].log).voters, 0)

@@ -27,14 +27,14 @@ public final class HostStatus {
         int differing = 0;
         for (RunningNode<?> node : nodes) {
             GroupStatus status = node.group().status();
-            if (node.loop().isStopped()) {
+            if (node.group().isStopped()) {
                 failed += status.failure().isPresent() ? 1 : 0;
                 continue;
             }
             long leader = status.leader();
             groups++;
             hung += status.hangs() ? 1 : 0;
-            differing += node.comparisons().difference().isPresent() ? 1 : 0;
+            differing += status.difference().isPresent() ? 1 : 0;
             leaders += leader == node.group().memberId() ? 1 : 0;
             leaderless += leader == 0 ? 1 : 0;
             awake += status.isAsleep() ? 0 : 1;

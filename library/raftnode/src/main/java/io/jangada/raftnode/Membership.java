@@ -9,10 +9,10 @@ import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.membership.MembershipCall.Step;
+import io.jangada.raftnode.group.MembershipStep;
+import io.jangada.raftnode.group.MembershipView;
 import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.membership.MembershipSteps;
-import io.jangada.raftnode.membership.MembershipView;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.time.Duration;
@@ -120,8 +120,8 @@ public final class Membership {
      */
     public CompletableFuture<ChangeResult> remove(long id) {
         ConfChange demotion = simple(single(ConfChangeType.ADD_LEARNER_NODE, id), List.of());
-        Step quorumKept = calls.quorumKept(voters -> voters.without(id));
-        Step handedOver = calls.handedOver();
+        MembershipStep quorumKept = calls.quorumKept(voters -> voters.without(id));
+        MembershipStep handedOver = calls.handedOver();
         return calls.begin(List.of(
                 MembershipSteps.check(view -> unlessMember(view, id)),
                 view -> view.config().isVoter(id) ? quorumKept.advance(view) : MembershipSteps.NEXT,
@@ -185,7 +185,8 @@ public final class Membership {
         Predicate<MembershipView> oldVotes = view -> view.config().isVoter(from);
         Predicate<MembershipView> newWaits = view -> !view.config().isVoter(to.id());
         ConfChangeSingle promotion = single(ConfChangeType.ADD_NODE, to.id());
-        Step swap = joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, from), promotion),
+        MembershipStep swap = joint(
+                List.of(single(ConfChangeType.ADD_LEARNER_NODE, from), promotion),
                 List.of(to));
         return calls.begin(List.of(onLeader(), calls.settled(),
                 MembershipSteps.check(view -> unlessMovable(view, from, to.id())),
@@ -253,11 +254,11 @@ public final class Membership {
                 : refusal(view, ChangeRefusal.UNKNOWN_MEMBER, id);
     }
 
-    private static Step onLeader() {
+    private static MembershipStep onLeader() {
         return view -> view.leads() ? MembershipSteps.NEXT : MembershipSteps.notLeader(view);
     }
 
-    private Step learnerFirst(Member member) {
+    private MembershipStep learnerFirst(Member member) {
         ConfChange change = simple(single(ConfChangeType.ADD_LEARNER_NODE, member.id()),
                 List.of(member));
         return calls.propose(view -> view.isLearner(member.id())
@@ -265,19 +266,19 @@ public final class Membership {
                 : Optional.of(change));
     }
 
-    private Step removal(long id) {
+    private MembershipStep removal(long id) {
         ConfChange change = simple(single(ConfChangeType.REMOVE_NODE, id), List.of());
         return calls.propose(view -> Optional.of(change));
     }
 
-    private Step change(ConfChangeType type, Member member, Bytes attachment) {
+    private MembershipStep change(ConfChangeType type, Member member, Bytes attachment) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.AUTO,
                 List.of(single(type, member.id())),
                 MemberAddresses.encode(List.of(member), attachment));
         return calls.propose(view -> Optional.of(change));
     }
 
-    private Step joint(List<ConfChangeSingle> steps, List<Member> addresses) {
+    private MembershipStep joint(List<ConfChangeSingle> steps, List<Member> addresses) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.JOINT_IMPLICIT, steps,
                 MemberAddresses.encode(addresses));
         return calls.propose(view -> Optional.of(change));

@@ -10,6 +10,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.host.Deferred;
 import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.loops.GuardedFuture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class RaftNode<R> {
      * @param full whether the state machine waits; initially it does not
      */
     public void stateFull(boolean full) {
-        running.get().loop().submit(new GroupEvent.StateFull(full));
+        running.get().inbox().post(new GroupEvent.StateFull(full));
     }
 
     /**
@@ -70,7 +71,7 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if the command is too large
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
-        return running.get().commands().propose(command, version, 0);
+        return running.get().proposals().propose(command, version, 0);
     }
 
     /**
@@ -90,7 +91,7 @@ public final class RaftNode<R> {
         if (term < 1) {
             throw new IllegalArgumentException("term is " + term + ", below 1");
         }
-        return running.get().commands().propose(command, version, term)
+        return running.get().proposals().propose(command, version, term)
                 .thenApply(result -> result instanceof ProposalResult.Refused<R> refused
                         && refused.reason() == DropReason.LEADER_CHANGED
                                 ? new ProposalResult.Refused<>(refused.reason(), false,
@@ -105,7 +106,7 @@ public final class RaftNode<R> {
      * @return true; or false if the group stops on this member before
      */
     public CompletableFuture<Boolean> whenAllKnow(int version) {
-        return running.get().versions().await(version);
+        return running.get().call(result -> new GroupEvent.AwaitVersion(version, result));
     }
 
     /**
@@ -151,7 +152,9 @@ public final class RaftNode<R> {
      * {@link RaftObserver#membershipChanged}. The apply loop completes the future.
      */
     public CompletableFuture<MembershipResult> changeMembership(ConfChange change) {
-        return running.get().changeMembership(change);
+        CompletableFuture<MembershipResult> result = new GuardedFuture<>();
+        running.get().proposals().propose(change, result);
+        return result;
     }
 
     /** Changes the membership safely, with one call for each change. */
@@ -183,13 +186,12 @@ public final class RaftNode<R> {
             throw new IllegalArgumentException(
                     "leaderPriorities has member id 0, which means nobody");
         }
-        running.whenSet(node -> node.loop()
-                .executeAsleep(() -> node.loop().handle(new GroupEvent.PrioritiesSet(copy))));
+        running.whenSet(node -> node.inbox().post(new GroupEvent.PrioritiesSet(copy)));
     }
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        return running.get().leadership().transfers().request(to);
+        return running.get().call(result -> new GroupEvent.TransferLeadership(to, result));
     }
 
     /**
@@ -240,7 +242,7 @@ public final class RaftNode<R> {
             throw new IllegalArgumentException(
                     "within is " + within + ", not from 1 ns to 365 days");
         }
-        return running.get().comparisons().compare(within);
+        return running.get().call(result -> new GroupEvent.CompareMembers(within, result));
     }
 
     /**
@@ -257,7 +259,7 @@ public final class RaftNode<R> {
 
     /** The snapshots that this member is making, sending, receiving or restoring; mostly none. This call is cheap, and wakes no group. */
     public List<SnapshotProgress> snapshotProgress() {
-        return running.get().loop().isStopped() ? List.of() : running.get().snapshots().progress();
+        return running.get().group().isStopped() ? List.of() : running.get().snapshots().progress();
     }
 
     /** The current status of this member in the group. This call is cheap. */
@@ -304,7 +306,7 @@ public final class RaftNode<R> {
 
     /** The complete status of the core; on a leader, with the progress of each member. */
     public CompletableFuture<Status> coreStatus() {
-        return running.get().coreStatus();
+        return running.get().call(GroupEvent.AskCoreStatus::new);
     }
 
     /**
@@ -313,7 +315,7 @@ public final class RaftNode<R> {
      */
     public void addObserver(RaftObserver observer) {
         requireNonNull(observer, "observer");
-        running.whenSet(node -> node.addObserver(observer));
+        running.whenSet(node -> node.inbox().post(new GroupEvent.AddObserver(observer)));
     }
 
     /**

@@ -30,7 +30,7 @@ public final class Session<R> {
         this.node = node;
         this.id = id;
         this.clock = clock;
-        calls = new OpenCalls(id, node.running().commands().firstCallNumber(), OPEN_MAX, clock);
+        calls = new OpenCalls(id, node.running().sessions().firstCallNumber(), OPEN_MAX, clock);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class Session<R> {
     /** Opens a session through {@code node}. The apply loop completes the future. */
     public static <R> CompletableFuture<SessionOpening<R>> open(
             RaftNode<SessionAnswer<R>> node, InstantSource clock) {
-        return node.running().commands().open(clock.millis())
+        return node.running().sessions().open(clock.millis())
                 .thenApply(result -> switch (result) {
                     case ProposalResult.Applied<SessionAnswer<R>> applied ->
                         new SessionOpening.Opened<>(
@@ -83,8 +83,8 @@ public final class Session<R> {
      * apply loop completes the future.
      */
     public CompletableFuture<ProposalResult<Boolean>> renew() {
-        return alive(node.running().commands()
-                .proposeInSession(new SessionCommand.Renew(id, clock.millis()).encode(), 1));
+        return alive(node.running().sessions()
+                .propose(new SessionCommand.Renew(id, clock.millis()).encode(), 1));
     }
 
     /**

@@ -55,7 +55,7 @@ public final class SessionCall<R> {
         if (before != null) {
             return CompletableFuture.completedFuture(before);
         }
-        var attempt = node.running().commands().proposeInSession(calls.encode(number, command),
+        var attempt = node.running().sessions().propose(calls.encode(number, command),
                 version);
         attempts.incrementAndGet();
         return attempt.thenApply(result -> {

@@ -148,7 +148,7 @@ final class ApplyLagTest {
     /** Gives the leader more than it accepts, for {@code span} or until it no longer leads. Returns the member that leads then. */
     private long overload(Duration span) {
         for (long i = span.dividedBy(STEP); i > 0 && cluster.leader() == leader; i--) {
-            assertThat(cluster.node(leader).running().inbox()
+            assertThat(cluster.node(leader).running().gate()
                     .receive(new Message.Propose(9, leader, large)))
                     .isTrue();
             cluster.loops.runFor(STEP);

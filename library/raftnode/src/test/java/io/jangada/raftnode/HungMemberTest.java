@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,8 +72,8 @@ class HungMemberTest {
     void hungMemberGivesWayWhenTheLeadersProcessExits(long hung) {
         whileHung(hung, 2, () -> {
             hosts.host(1).network().close();
-            hosts.node(2, 1).running().inbox().gone(1);
-            hosts.node(3, 1).running().inbox().gone(1);
+            hosts.node(2, 1).running().inbox().post(new GroupEvent.PeerGone(1));
+            hosts.node(3, 1).running().inbox().post(new GroupEvent.PeerGone(1));
             hosts.pause();
 
             assertThat(leaders).containsExactly(5 - hung);

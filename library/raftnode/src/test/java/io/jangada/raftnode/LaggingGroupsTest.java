@@ -139,7 +139,7 @@ final class LaggingGroupsTest {
         RaftStatus now = follower.status();
         Entry entry = new Entry(now.term(), now.last().index() + 1, EntryType.NORMAL,
                 Bytes.wrap(new byte[1 << 20]));
-        Function<List<Entry>, Boolean> takes = entries -> follower.running().inbox().receive(
+        Function<List<Entry>, Boolean> takes = entries -> follower.running().gate().receive(
                 new Message.AppendRequest(1, 2, now.term(), now.last(), entries, now.commit()));
         assertThat(takes.apply(List.of(entry))).isTrue();
 

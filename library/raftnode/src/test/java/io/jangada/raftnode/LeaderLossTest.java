@@ -175,7 +175,7 @@ class LeaderLossTest {
                 .isInstanceOf(TransferResult.Transferred.class);
         cluster.loops.runFor(TICK.multipliedBy(3));
 
-        assertThat(cluster.node(leader).running().inbox().receive(late.getFirst())).isTrue();
+        assertThat(cluster.node(leader).running().gate().receive(late.getFirst())).isTrue();
 
         assertThat(cluster.result(delayed)).isInstanceOf(ProposalResult.Applied.class);
     }

@@ -54,7 +54,7 @@ class LeadershipEventsTest {
         hosts.pause();
         switch (cause) {
             case "stop" -> hosts.stop(1, 1);
-            case "failure" -> hosts.node(1, 1).running().loop().fail(new IOException("as asked"));
+            case "failure" -> hosts.node(1, 1).running().inbox().fail(new IOException("as asked"));
             default -> cluster.hub.isolate(1);
         }
         hosts.pause();
@@ -73,7 +73,7 @@ class LeadershipEventsTest {
         assertRefused(hosts.node(2, 1).proposeAsLeader(Journal.line("of a follower"), term));
 
         // The core gets this message before the proposal, which has passed the first check by then.
-        first.running().inbox().receive(new Message.Heartbeat(2, 1, term + 1, 0, 0));
+        first.running().gate().receive(new Message.Heartbeat(2, 1, term + 1, 0, 0));
         assertRefused(first.proposeAsLeader(Journal.line("overtaken"), term));
         hosts.pause();
         hosts.lead(1, 1);

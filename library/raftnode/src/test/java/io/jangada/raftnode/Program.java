@@ -93,7 +93,7 @@ final class Program {
     /** Logs {@code command} as a member of release 3589b6a5 would propose it, and returns its index. */
     long writeUnstamped(Bytes command) {
         long leader = node(1).status().leader();
-        node(leader).running().inbox().receive(new Message.Propose(leader % 3 + 1, leader,
+        node(leader).running().gate().receive(new Message.Propose(leader % 3 + 1, leader,
                 List.of(new Command(0, 0, command).entry())));
         hosts.pause();
         return node(leader).status().applied();

@@ -89,7 +89,7 @@ class RaftNodeTest {
                 new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 4), Bytes.utf8("?"));
         for (Entry unknown : List.of(Entry.proposed(EntryType.NORMAL, Bytes.utf8("?")),
                 Entry.proposed(EntryType.CONF_CHANGE, ConfChangeCodec.encode(change)))) {
-            assertThat(cluster.node(leader).running().inbox()
+            assertThat(cluster.node(leader).running().gate()
                     .receive(new Message.Propose(leader % 3 + 1, leader, List.of(unknown))))
                     .isFalse();
         }

@@ -326,7 +326,7 @@ class RejoinTest {
             }
         };
         assertThat(cluster.node(1)
-                .running().inbox()
+                .running().gate()
                 .receive(new Message.VoteRequest(2, 1, 9, new EntryId(8, 99), false)))
                 .isTrue();
         cluster.loops.runFor(Duration.ofMillis(1));
@@ -1011,7 +1011,7 @@ class RejoinTest {
 
         RaftStatus alone = cluster.node(leader).status();
         assertThat(alone.last().index()).isGreaterThan(alone.commit());
-        assertThat(cluster.node(leader).running().voting().storage().durable())
+        assertThat(cluster.node(leader).running().recovery().storage().durable())
                 .isEqualTo(new EntryId(alone.term(), alone.commit()));
     }
 }

@@ -6,38 +6,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.internal.FairLimit;
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
+import io.jangada.raft.RaftConfig;
+import io.jangada.raft.RawNode;
+import io.jangada.raft.Ready;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Message;
+import io.jangada.raft.storage.MemoryStorage;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.group.Fence;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.host.GroupLoop;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.TickQueue;
-import io.jangada.raftnode.membership.KnownVersions;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
-import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.QueuedReads;
+import io.jangada.raftnode.recovery.Fence;
 import io.jangada.wal.disk.Disk;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,7 +48,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jetbrains.lincheck.Lincheck;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +81,7 @@ class InterleavingsTest {
     void noStaleReadStaysInItsQueue() {
         explore(() -> {
             AtomicInteger ready = new AtomicInteger();
-            var reads = new QueuedReads(groupLoop(() -> {}), applyLoop(1), Duration.ofSeconds(1),
+            var reads = new QueuedReads(group(core()), event -> true, effect -> {}, applyLoop(1),
                     read -> ready.incrementAndGet(), (read, why) -> {});
             Runnable read = () -> reads.add(new CompletableFuture<>());
             race(read, read);
@@ -91,8 +93,9 @@ class InterleavingsTest {
     void groupStopsOnce() {
         explore(() -> {
             AtomicInteger stops = new AtomicInteger();
-            GroupLoop loop = groupLoop(stops::incrementAndGet);
-            race(loop::stop, loop::stop);
+            GroupLoop loop = groupLoop(new InPlace(), stop -> stops.incrementAndGet());
+            Runnable stop = () -> loop.post(new GroupEvent.Stop(null));
+            race(stop, stop);
             return stops.get() == 1;
         });
     }
@@ -100,28 +103,26 @@ class InterleavingsTest {
     @Test
     void waitForAVersionEndsAlthoughTheGroupStopsMeanwhile() {
         explore(() -> {
-            GroupLoop loop = groupLoop(() -> {});
-            KnownVersions versions = new KnownVersions(loop, () -> 1);
-            List<CompletableFuture<Boolean>> waits = new ArrayList<>();
-            race(() -> waits.add(versions.await(2)), () -> {
-                loop.stop();
-                versions.stop();
+            var call = new GroupEvent.AwaitVersion(2, new CompletableFuture<>());
+            List<GroupEvent.Call> waiting = new ArrayList<>();
+            OneAtATime nodeLoop = new OneAtATime();
+            GroupLoop loop = groupLoop(nodeLoop, event -> {
+                if (event instanceof GroupEvent.Call taken) {
+                    waiting.add(taken);
+                } else {
+                    waiting.forEach(GroupEvent.Call::refuse);
+                    nodeLoop.close();
+                }
             });
-            return waits.getFirst().isDone();
+            race(() -> loop.post(call), () -> loop.post(new GroupEvent.Stop(null)));
+            return call.result().isDone();
         });
     }
 
     @Test
     void memberThatJoinsFollowsOnlyOneGeneration() {
         explore(() -> {
-            Peers peers = peers();
-            var heartbeats = new Heartbeats(peers, new InPlace(), new GroupClock(() -> 0), 1,
-                    (peer, group) -> {});
-            Fence fence = new Fence(
-                    new Group(CONFIG, 1, 0, AppliedMembership.of(0, ConfState.EMPTY),
-                            new PeerHealth(1, peers, heartbeats, peer -> true),
-                            (level, event, group) -> Level.TRACE),
-                    0, () -> false);
+            Fence fence = new Fence(group(core()), 0, () -> false);
             AtomicInteger followed = new AtomicInteger();
             IntFunction<Runnable> leader = generation -> () -> followed
                     .addAndGet(fence.incoming(new Message.Heartbeat(2, 1,
@@ -187,25 +188,61 @@ class InterleavingsTest {
                 .newLoop(() -> false, failure -> {});
     }
 
-    private static GroupLoop groupLoop(Runnable stopping) {
-        InPlace loop = new InPlace();
-        return new GroupLoop(loop, loop.clock(), new TickQueue(loop, loop.clock(), 0),
-                CONFIG.tick(), new GroupLoop.Driver() {
-                    @Override
-                    public void tick(long nowTick) {}
+    private static RawNode core() {
+        return new RawNode(RaftConfig.builder(1, MemoryStorage.withConfState(ConfState.EMPTY),
+                new SplittableRandom(1)).asyncStorageWrites(true).build());
+    }
 
-                    @Override
-                    public void handle(GroupEvent event) {}
+    private static Group group(RawNode core) {
+        Peers peers = peers();
+        var heartbeats = new Heartbeats(peers, new InPlace(), new GroupClock(() -> 0), 1,
+                (peer, group) -> {});
+        return new Group(CONFIG, core, AppliedState.NONE,
+                new PeerHealth(1, peers, heartbeats, peer -> true), entry -> entry, () -> 0,
+                (level, event, group) -> Level.TRACE, effect -> {});
+    }
 
+    private static GroupLoop groupLoop(EventLoop loop, Consumer<GroupEvent> steps) {
+        RawNode core = core();
+        return new GroupLoop(group(core), core, loop, new GroupClock(() -> 0),
+                new TickQueue(loop, () -> 0, 0), new GroupLoop.Engine() {
                     @Override
-                    public void stopping(@Nullable Throwable failure) {
-                        stopping.run();
+                    public void step(GroupEvent event) {
+                        steps.accept(event);
                     }
+
+                    @Override
+                    public void handle(Ready ready) {}
+
+                    @Override
+                    public boolean isIdle() {
+                        return true;
+                    }
+
+                    @Override
+                    public void failed(Throwable failure) {}
                 });
     }
 
+    /** Like a real loop, it runs no two tasks at once, and drops them once it is closed. */
+    private static final class OneAtATime extends InPlace {
+        private boolean isClosed;
+
+        @Override
+        public synchronized void execute(Runnable task) {
+            if (!isClosed) {
+                task.run();
+            }
+        }
+
+        @Override
+        public synchronized void close() {
+            isClosed = true;
+        }
+    }
+
     /** Runs each task on its caller's thread. No time passes. */
-    private static final class InPlace implements EventLoop, EventLoops {
+    private static class InPlace implements EventLoop, EventLoops {
         @Override
         public boolean inLoop() {
             return true;

@@ -13,14 +13,22 @@ import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.agreement.Agreement;
-import io.jangada.raftnode.gossip.SkippedEntries;
+import io.jangada.raftnode.group.AppliedIndex;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.group.SkippedEntries;
 import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
-import io.jangada.raftnode.snapshots.ReceivedSnapshot;
+import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.raftnode.trace.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,52 +44,28 @@ import org.jspecify.annotations.Nullable;
  * Gives committed entries to a group's state machine, on the apply loop. It takes all entries that
  * wait, forms batches as large as possible, and reports the results. A change of membership ends a
  * batch: the core first puts it into force on the node loop, and then the apply loop continues.
- * Belongs to the apply loop, except {@link #queue}, {@link #wake}, {@link #restore}, {@link #await},
- * {@link #isAwaited}, {@link #forgetOver}, {@link #takeState} and {@link #index}, which any thread
- * may call.
+ * Belongs to the apply loop. Any thread may call the methods that are not private.
  *
  * @param <R> the result of a command
  */
 public final class EntryApplier<R> implements AppliedIndex {
+    private static final Logger LOGGER = Loggers.named("apply.ApplyAnswers");
     private static final Comparator<Wait> BY_INDEX = Comparator.comparingLong(Wait::index);
 
-    /** Receives the results. Called by the apply loop. */
-    interface Listener<R> {
+    /** Answers the proposers. The apply loop calls it directly, so that a result need not wait for the node loop. */
+    public interface Answers<R> {
         /** The state machine has applied the commands in {@code entries}, each in an {@link Envelope}. */
         void applied(List<Entry> entries, List<R> results);
 
-        /**
-         * {@code change} is committed. The listener gives it to the core, and then calls
-         * {@code inForce} on the apply loop.
-         */
-        void putIntoForce(EntryId id, ConfChange change, ConfChangeDone inForce);
-
         /** The state machine has received {@code change}. */
-        void membershipApplied(EntryId id, ConfChange change, ConfState result);
-
-        /** All entries of {@code applies} are applied, in order; {@code index} is the last one. */
-        void done(List<StorageApply> applies, long index);
-
-        /** A snapshot has replaced the state. */
-        void restored(AppliedState at);
-
-        /** Reports that the state machine does not get the entry {@code id}, as configured. */
-        void skipped(EntryId id);
-
-        /** The group is quiet, so the listener should free the memory that it keeps for reuse. */
-        void trim();
-    }
-
-    /** Learns that a change is in force. */
-    interface ConfChangeDone {
-        void inForce(ConfState result);
+        void changed(EntryId id, ConfChange change, ConfState result);
     }
 
     private sealed interface Work {}
 
     private record Entries(StorageApply apply) implements Work {}
 
-    private record Restore(ReceivedSnapshot file, Runnable then) implements Work {}
+    private record Restore(ReceivedSnapshot file) implements Work {}
 
     private record Wait(long index, Waiter waiter) {}
 
@@ -90,9 +74,12 @@ public final class EntryApplier<R> implements AppliedIndex {
     private final GroupLimits limits;
     private final SkippedEntries skipped;
     private final Agreement agreement;
-    private final Listener<R> listener;
+    private final Group group;
+    private final Inbox inbox;
+    private final WalWriter writer;
+    private final Answers<R> answers;
     private final Timeline timeline;
-    private final Queue<Work> inbox = new ConcurrentLinkedQueue<>();
+    private final Queue<Work> work = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean isTrimQueued = new AtomicBoolean();
     /** Guarded by the lock of this object. */
@@ -117,17 +104,21 @@ public final class EntryApplier<R> implements AppliedIndex {
      */
     private volatile long applied;
 
-    public EntryApplier(StateMachine<R> machine, ApplyLoop loop, GroupLimits limits, long applied,
-            SkippedEntries skipped, Agreement agreement, Listener<R> listener, Timeline timeline) {
-        this.timeline = timeline;
+    public EntryApplier(Group group, Inbox inbox, StateMachine<R> machine, ApplyLoop loop,
+            long appliedIndex, Agreement agreement, WalWriter writer, Answers<R> answers,
+            Timeline timeline) {
+        this.group = group;
+        this.inbox = inbox;
         this.machine = machine;
         this.loop = loop;
-        this.limits = limits;
-        this.skipped = skipped;
         this.agreement = agreement;
-        this.listener = listener;
-        this.applied = applied;
-        reached = applied;
+        this.writer = writer;
+        this.answers = answers;
+        this.timeline = timeline;
+        limits = group.config().limits();
+        skipped = group.skipped();
+        applied = appliedIndex;
+        reached = appliedIndex;
     }
 
     /** The batch for which the state machine has thrown an exception; empty if it has thrown none. Any thread. */
@@ -143,7 +134,7 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Queues committed entries. They wait for {@link #wake}, or for a caller of {@link #await}. */
     void queue(StorageApply apply) {
-        inbox.offer(new Entries(apply));
+        work.offer(new Entries(apply));
     }
 
     /** Whether a caller of {@link #await} waits. */
@@ -153,12 +144,9 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
     }
 
-    /**
-     * Queues the replacement of the state by {@code file}. Then {@code then} runs on the apply
-     * loop.
-     */
-    public void restore(ReceivedSnapshot file, Runnable then) {
-        inbox.offer(new Restore(file, then));
+    /** Queues the replacement of the state by {@code file}. */
+    public void restore(ReceivedSnapshot file) {
+        work.offer(new Restore(file));
         wake();
     }
 
@@ -175,7 +163,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         synchronized (this) { // Each wait as a task of the loop would pile up if the loop hangs.
             waits.add(new Wait(index, waiter));
         }
-        if (applied >= index || !inbox.isEmpty()) {
+        if (applied >= index || !work.isEmpty()) {
             // Otherwise, the loop checks the waits after it has raised the index.
             wake();
         }
@@ -223,7 +211,6 @@ public final class EntryApplier<R> implements AppliedIndex {
         synchronized (this) {
             waits = new PriorityQueue<>(waits);
         }
-        listener.trim();
     }
 
     private void drain() {
@@ -234,11 +221,11 @@ public final class EntryApplier<R> implements AppliedIndex {
                 applyCurrent(current);
                 continue;
             }
-            if (applied > before && !inbox.isEmpty()) {
+            if (applied > before && !work.isEmpty()) {
                 wake(); // Otherwise a group that always has entries would keep its thread.
                 return;
             }
-            Work next = inbox.poll();
+            Work next = work.poll();
             if (next == null) {
                 break;
             }
@@ -247,7 +234,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                     current = apply;
                     position = 0;
                 }
-                case Restore(ReceivedSnapshot file, Runnable then) -> restoreNow(file, then);
+                case Restore(ReceivedSnapshot file) -> restoreNow(file);
             }
         }
         flush();
@@ -284,7 +271,10 @@ public final class EntryApplier<R> implements AppliedIndex {
         Envelope.check(logged.data(), logged.id());
         Entry entry = logged;
         if (!logged.data().isEmpty() && skipped.skips(logged.id())) {
-            listener.skipped(logged.id());
+            inbox.post(new GroupEvent.Skipped(logged.index()));
+            LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + group.id()
+                    + " member=" + Long.toHexString(group.memberId()) + " index=" + logged.index()
+                    + " term=" + logged.term());
             entry = skipped.standIn(logged);
         }
         if (entry.data().isEmpty()) {
@@ -304,15 +294,28 @@ public final class EntryApplier<R> implements AppliedIndex {
         blocked = true;
         ConfChange change = ConfChangeEntries.open(entry);
         Envelope.check(change.context(), entry.id());
-        listener.putIntoForce(entry.id(), change, result -> {
-            machine.applyConfChange(entry.id(), ConfChangeEntries.plain(change), result);
-            blocked = false;
-            position++;
-            reached = entry.index();
-            applied = reached;
-            listener.membershipApplied(entry.id(), change, result);
-            drain();
-        });
+        inbox.post(new GroupEvent.ChangeCommitted(entry.id(), change));
+    }
+
+    /** Continues with the change of membership at which the apply loop waits. The core has it now. */
+    public void inForce(GroupEvent.ChangeCommitted committed, ConfState result) {
+        loop.execute(() -> applyChange(committed.id(), committed.change(), result));
+    }
+
+    private void applyChange(EntryId id, ConfChange change, ConfState result) {
+        ConfChange plain = ConfChangeEntries.plain(change);
+        machine.applyConfChange(id, plain, result);
+        blocked = false;
+        position++;
+        reached = id.index();
+        applied = reached;
+        answers.changed(id, change, result);
+        /* If all members crash and forget that this change is committed, they need a quorum of the voters before it. One of those may
+         * be gone by then, although the present voters have a quorum. */
+        writer.forceCommits();
+        inbox.post(new GroupEvent.ChangeApplied(plain));
+        group.observers().tell(one -> one.membershipChanged(result, Optional.of(plain)));
+        drain();
     }
 
     /** Applies the gathered commands and reports the results. */
@@ -330,7 +333,8 @@ public final class EntryApplier<R> implements AppliedIndex {
         if (!done.isEmpty()) {
             List<StorageApply> finished = List.copyOf(done);
             done.clear();
-            listener.done(finished, applied);
+            finished.forEach(apply -> loop.dealtWith(apply.entries().size()));
+            inbox.post(new GroupEvent.Applied(finished, applied));
         }
     }
 
@@ -351,7 +355,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
         applied = commands.get(begin + count - 1).index();
         timeline.applied(applied);
-        listener.applied(commands.subList(begin, begin + count), results);
+        answers.applied(commands.subList(begin, begin + count), results);
         return count;
     }
 
@@ -375,21 +379,21 @@ public final class EntryApplier<R> implements AppliedIndex {
         return Thread.currentThread().equals(applying);
     }
 
-    private void restoreNow(ReceivedSnapshot file, Runnable then) {
+    private void restoreNow(ReceivedSnapshot file) {
         flush();
         AppliedState at = file.at();
         if (at.index() <= applied) {
-            then.run();
+            inbox.post(new GroupEvent.Restored(at, false));
         } else if (loop.mayRestoreAside(applied > 0)) {
             blocked = true;
             loop.restoreAside(() -> replaceState(file), () -> {
                 blocked = false;
-                restored(at, then);
+                restored(at);
                 drain();
             });
         } else {
             replaceState(file);
-            restored(at, then);
+            restored(at);
         }
     }
 
@@ -401,12 +405,13 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
     }
 
-    private void restored(AppliedState at, Runnable then) {
+    private void restored(AppliedState at) {
         reached = at.index();
         applied = reached;
         skipped.restored(applied);
-        listener.restored(at);
+        group.observers().tell(one -> one.restored(at));
+        group.observers().tell(one -> one.membershipChanged(at.confState(), Optional.empty()));
         flush();
-        then.run();
+        inbox.post(new GroupEvent.Restored(at, true));
     }
 }

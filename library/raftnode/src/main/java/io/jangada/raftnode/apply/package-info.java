@@ -1,7 +1,4 @@
-/**
- * From a proposal to its result: numbers the proposals of this member, gives committed entries to the state machine, and answers
- * their proposers.
- */
+/** The apply loop's side of a group: gives committed entries and snapshots to the state machine. */
 @NullMarked
 package io.jangada.raftnode.apply;
 

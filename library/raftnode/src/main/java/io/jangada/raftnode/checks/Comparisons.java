@@ -1,17 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.checks;
 
-import io.jangada.raft.RawNode;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.AskResult;
-import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.Observers;
-import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -24,13 +21,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the states of a group's members (ADR 29). This member names the end of its log, and each member answers with the checksum of
@@ -43,59 +39,51 @@ public final class Comparisons implements GroupPart {
     private static final int ATTEMPTS_MAX = 3;
 
     private final Group group;
-    private final GroupLoop loop;
-    private final RawNode core;
+    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
     private final Questions questions;
-    private final Observers observers;
     private final OwnChecksum own;
     private final int version;
-    private final List<CompletableFuture<StateComparison>> open = new ArrayList<>(0);
-    /** Written by the node loop, read by any thread. */
-    private volatile @Nullable StateComparison difference;
+    private final boolean isComparable;
+    private final List<GroupEvent.CompareMembers> open = new ArrayList<>(0);
 
     /** @param version of this member's program; other versions may write the same state in another way */
-    public Comparisons(Group group, GroupLoop loop, RawNode core, Questions questions,
-            Observers observers, OwnChecksum own, int version) {
+    public Comparisons(Group group, Inbox inbox, Consumer<GroupEffect> effects, Questions questions,
+            OwnChecksum own, int version, boolean isComparable) {
         this.group = group;
-        this.loop = loop;
-        this.core = core;
+        this.effects = effects;
+        this.inbox = inbox;
         this.questions = questions;
-        this.observers = observers;
         this.own = own;
         this.version = version;
+        this.isComparable = isComparable;
     }
 
-    /** An observer by which a leader compares after each of its snapshots. So the cost is at most that of the snapshots. */
-    public RaftObserver afterSnapshots() {
-        return new RaftObserver() {
-            @Override
-            public void snapshotTaken(AppliedState at) {
-                if (group.leads() && group.members().size() > 1 && open.isEmpty()) {
-                    begin(new CompletableFuture<>(), AUTOMATIC_WITHIN, 1);
-                }
-            }
-        };
-    }
-
-    /** See {@code RaftNode.compareMembers}. Any thread. */
-    public CompletableFuture<StateComparison> compare(Duration within) {
-        CompletableFuture<StateComparison> result = new GuardedFuture<>();
-        loop.executeAlways(() -> begin(result, within, ATTEMPTS_MAX));
-        return result;
-    }
-
-    private void begin(CompletableFuture<StateComparison> result, Duration within, int attempts) {
-        if (loop.isStopped() || !group.status().membership().isKnown()) {
-            refuse(result);
-        } else {
-            open.add(result);
-            ask(result, loop.nanos() + within.toNanos(), attempts);
+    /** A leader compares after each of its snapshots. So the cost is at most that of the snapshots. */
+    public void snapshotTaken() {
+        if (isComparable && group.leads() && group.members().size() > 1 && open.isEmpty()) {
+            begin(new GroupEvent.CompareMembers(AUTOMATIC_WITHIN, new CompletableFuture<>()), 1);
         }
     }
 
-    private void ask(CompletableFuture<StateComparison> result, long deadlineNanos, int attempts) {
-        long index = core.basicStatus().last().index();
-        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - loop.nanos()));
+    /** See {@code RaftNode.compareMembers}. */
+    public void requested(GroupEvent.CompareMembers call) {
+        begin(call, ATTEMPTS_MAX);
+    }
+
+    private void begin(GroupEvent.CompareMembers call, int attempts) {
+        if (group.status().membership().isKnown()) {
+            open.add(call);
+            ask(call, group.nanos() + call.within().toNanos(), attempts);
+        } else {
+            call.result().completeExceptionally(
+                    new IllegalStateException("no comparison: the member has no state yet"));
+        }
+    }
+
+    private void ask(GroupEvent.CompareMembers call, long deadlineNanos, int attempts) {
+        long index = group.core().basicStatus().last().index();
+        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - group.nanos()));
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
         for (long member : group.members()) {
             answers.put(member, member == group.memberId()
@@ -105,31 +93,35 @@ public final class Comparisons implements GroupPart {
         }
         CompletableFuture<?> unusedEnd = CompletableFuture
                 .allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> loop.executeAsleep(() -> {
-                    boolean isAnyLate = answers.values().stream().anyMatch(
-                            answer -> answer.join().equals(new AskResult.Answered(Bytes.EMPTY)));
-                    StateComparison found = collect(index, answers);
-                    if (isAnyLate && attempts > 1 && found.differing().isEmpty()
-                            && deadlineNanos - loop.nanos() > 0) {
-                        ask(result, deadlineNanos, attempts - 1);
-                    } else {
-                        report(found);
-                        result.complete(found);
-                        open.removeIf(CompletableFuture::isDone);
-                    }
-                }));
+                .thenRun(() -> inbox.post(new GroupEvent.ChecksumsKnown(call, index, answers,
+                        deadlineNanos, attempts - 1)));
+    }
+
+    public void answered(GroupEvent.ChecksumsKnown known) {
+        boolean isAnyLate = known.answers().values().stream()
+                .anyMatch(answer -> answer.join().equals(new AskResult.Answered(Bytes.EMPTY)));
+        StateComparison found = collect(known.index(), known.answers());
+        if (isAnyLate && known.attemptsLeft() > 0 && found.differing().isEmpty()
+                && known.deadlineNanos() - group.nanos() > 0) {
+            ask(known.call(), known.deadlineNanos(), known.attemptsLeft());
+        } else {
+            report(found);
+            known.call().result().complete(found);
+            open.removeIf(call -> call.result().isDone());
+        }
     }
 
     private CompletableFuture<AskResult> askSelf(long index, Duration left) {
         CompletableFuture<AskResult> answer = answer(index, version)
                 .thenApply(AskResult.Answered::new);
-        loop.schedule(() -> answer.complete(new AskResult.Unknown()), left.toNanos());
+        effects.accept(
+                new GroupEffect.Schedule(new GroupEvent.OwnChecksumDue(answer), left.toNanos()));
         return answer;
     }
 
     /** This member's checksum at {@code index}; no bytes if it has none for a program of {@code askersVersion}. Any thread. */
     public CompletableFuture<Bytes> answer(long index, int askersVersion) {
-        if (askersVersion != version || loop.isStopped() || index < 1) {
+        if (askersVersion != version || group.isStopped() || index < 1) {
             return CompletableFuture.completedFuture(Bytes.EMPTY);
         }
         return own.at(index)
@@ -154,12 +146,12 @@ public final class Comparisons implements GroupPart {
     }
 
     private void report(StateComparison found) {
-        StateComparison before = difference;
+        StateComparison before = group.status().difference().orElse(null);
         if (found.differing().isEmpty()) {
-            difference = found.missing().isEmpty() ? null : before;
+            group.membersDiffer(found.missing().isEmpty() ? null : before);
             return;
         }
-        difference = found;
+        group.membersDiffer(found);
         if (before == null || !before.differing().equals(found.differing())) {
             LOGGER.log(group.level(Level.ERROR, "members differ in their states"),
                     "members differ in their states: the state machine is not deterministic,"
@@ -167,12 +159,7 @@ public final class Comparisons implements GroupPart {
                             + group.id() + " index=" + found.index() + " members="
                             + hex(found.differing()));
         }
-        observers.tell(one -> one.membersDiffer(found));
-    }
-
-    /** The last difference, unless all members have agreed since. Any thread. */
-    public Optional<StateComparison> difference() {
-        return Optional.ofNullable(difference);
+        effects.accept(new GroupEffect.Notify(one -> one.membersDiffer(found)));
     }
 
     static String hex(Collection<Long> members) {
@@ -181,12 +168,7 @@ public final class Comparisons implements GroupPart {
 
     @Override
     public void stop() {
-        open.forEach(this::refuse);
+        open.forEach(GroupEvent.Call::refuse);
         open.clear();
-    }
-
-    private void refuse(CompletableFuture<StateComparison> result) {
-        result.completeExceptionally(new IllegalStateException("no comparison: "
-                + (loop.isStopped() ? "the group has stopped" : "the member has no state yet")));
     }
 }

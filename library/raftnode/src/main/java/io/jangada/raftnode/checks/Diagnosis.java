@@ -1,15 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.checks;
 
-import io.jangada.raft.RawNode;
 import io.jangada.raft.Status;
 import io.jangada.raftnode.FollowerDetails;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -19,6 +19,8 @@ import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,38 +31,58 @@ import java.util.List;
  * description wakes no group, and waits for no loop. Belongs to the node loop, except {@link #followers} and {@link #problems}.
  */
 public final class Diagnosis implements GroupPart {
+    private static final Logger LOGGER = Loggers.named("RaftNode");
+
+    private record Sample(List<Seen> followers, List<Long> missingVoters) {}
+
     private record Seen(long member, long match, long lagEntries, boolean isHeard,
             long heardNanos) {}
 
     private final Group group;
-    private final GroupLoop loop;
-    private final RawNode core;
     private final PeerHealth health;
     private final Peers peers;
     private final VotingGroup voting;
-    private final Comparisons comparisons;
-    /* Written by the node loop, read by any thread. */
-    private volatile List<Seen> followers = List.of();
-    private volatile List<Long> missingVoters = List.of();
+    /** Written by the node loop, read by any thread. */
+    private volatile Sample last = new Sample(List.of(), List.of());
 
-    public Diagnosis(VotingGroup voting, RawNode core, PeerHealth health, Peers peers,
-            Comparisons comparisons) {
-        group = voting.group();
-        loop = voting.loop();
+    public Diagnosis(VotingGroup voting, Peers peers) {
         this.voting = voting;
-        this.core = core;
-        this.health = health;
         this.peers = peers;
-        this.comparisons = comparisons;
+        group = voting.group();
+        health = group.health();
+    }
+
+    /** Gives the group what the host has measured of its apply loop, and logs when a hang begins or ends. */
+    public void applyChecked(GroupEvent.ApplyChecked check, boolean isRestoring) {
+        GroupStatus before = group.status();
+        if (check.waited().checks() == 0 && before.apply().works()) {
+            return;
+        }
+        Thread caller = check.waited().caller();
+        group.applyChecked(check, caller != null && isRestoring);
+        boolean hangs = group.status().hangs();
+        if (hangs && !before.hangs() && caller != null) {
+            Throwable where = new Throwable("the stack of the thread " + caller.getName());
+            where.setStackTrace(caller.getStackTrace());
+            LOGGER.log(group.level(Level.WARNING, "the state machine hangs"),
+                    "the state machine hangs: a call has not returned for 10 s" + fields(), where);
+        } else if (!hangs && before.hangs()) {
+            LOGGER.log(group.level(Level.INFO, "the state machine goes on"),
+                    "the state machine goes on" + fields());
+        }
+    }
+
+    private String fields() {
+        return " group=" + group.id() + " member=" + Long.toHexString(group.memberId());
     }
 
     @Override
     public void tick(long nowTick) {
-        followers = group.leads() ? sample(core.status()) : List.of();
-        missingVoters = group.status().leader() != 0
+        List<Long> missing = group.status().leader() != 0
                 ? List.of()
                 : group.status().electorate().voters().stream()
                         .filter(voter -> !health.counts(voter)).sorted().toList();
+        last = new Sample(group.leads() ? sample(group.core().status()) : List.of(), missing);
     }
 
     private List<Seen> sample(Status leader) {
@@ -72,7 +94,7 @@ public final class Diagnosis implements GroupPart {
                         ? voting.storage().firstIndex() - 1
                         : progress.match());
                 now.add(new Seen(member, progress.match(), lagEntries, isHeard,
-                        isHeard ? loop.nanos() : heardNanos(member)));
+                        isHeard ? group.nanos() : heardNanos(member)));
             }
         });
         return now;
@@ -80,17 +102,17 @@ public final class Diagnosis implements GroupPart {
 
     /* If the member was heard at the last tick, the group may have slept until the member fell silent. */
     private long heardNanos(long member) {
-        return followers.stream().filter(seen -> seen.member() == member && !seen.isHeard())
-                .mapToLong(Seen::heardNanos).findFirst().orElse(loop.nanos());
+        return last.followers().stream().filter(seen -> seen.member() == member && !seen.isHeard())
+                .mapToLong(Seen::heardNanos).findFirst().orElse(group.nanos());
     }
 
     public List<FollowerDetails> followers() {
         boolean isAsleep = group.status().isAsleep();
-        return followers.stream().filter(ignored -> group.leads())
+        return last.followers().stream().filter(ignored -> group.leads())
                 .sorted(Comparator.comparingLong(Seen::member))
                 .<FollowerDetails>map(seen -> new MemberDetails.Follower(seen.member(),
                         seen.match(), seen.lagEntries(),
-                        Duration.ofNanos(Math.min(loop.nanos() - seen.heardNanos(),
+                        Duration.ofNanos(Math.min(group.nanos() - seen.heardNanos(),
                                 isAsleep && seen.isHeard()
                                         ? peers.introductionAgeNanos(seen.member())
                                         : Long.MAX_VALUE))))
@@ -126,7 +148,7 @@ public final class Diagnosis implements GroupPart {
                             : "the disks of too many other members are full"));
         }
         addStalls(raft, problems);
-        comparisons.difference()
+        status.difference()
                 .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
                         "the states of the members " + Comparisons.hex(found.differing())
                                 + " differ at index " + found.index())));
@@ -134,7 +156,7 @@ public final class Diagnosis implements GroupPart {
     }
 
     private void addMembership(GroupStatus status, List<GroupProblem> problems) {
-        List<Long> missing = missingVoters;
+        List<Long> missing = last.missingVoters();
         if (status.isRemoved()) {
             problems.add(new Problem(GroupProblem.REMOVED, "the group has removed the member"));
         } else if (!status.membership().isKnown()) {

@@ -3,8 +3,8 @@ package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.apply.AppliedIndex;
 import io.jangada.raftnode.apply.EntryApplier;
+import io.jangada.raftnode.group.AppliedIndex;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.sessions.SessionSetup;

@@ -6,7 +6,9 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.peers.PeerClocks;
 import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.peers.PeerVersions;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -15,6 +17,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.recovery.VotingGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,16 +56,16 @@ public final class Introductions {
     private final Peers peers;
     private final EventLoop nodeLoop;
     private final Consumer<Throwable> failed;
-    private final Groups<GossipGroup> groups;
+    private final Groups<VotingGroup> groups;
     private final PeerRecovery recovery;
     private final PeerVersions versions;
     private final PeerClocks clocks;
     private final PeerSkips skips;
     private final PeerRemovals removals;
     private final GroupFilter full = new GroupFilter(
-            group -> group.state().status().isOwnDiskFull());
-    private final GroupFilter lagging = new GroupFilter(group -> !group.state().status().keepsUp());
-    private final GroupFilter eager = new GroupFilter(group -> !group.laziness().isLazy());
+            group -> group.status().isOwnDiskFull());
+    private final GroupFilter lagging = new GroupFilter(group -> !group.status().keepsUp());
+    private final GroupFilter eager = new GroupFilter(group -> !group.group().laziness().isLazy());
     /** The groups that may have changed since the last update. */
     private final NavigableSet<Long> touched = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isFlushQueued = new AtomicBoolean();
@@ -75,7 +78,7 @@ public final class Introductions {
      * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
-    public Introductions(Peers peers, Groups<GossipGroup> groups, PeerRecovery recovery,
+    public Introductions(Peers peers, Groups<VotingGroup> groups, PeerRecovery recovery,
             PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
             Consumer<Throwable> failed) {
         this.peers = peers;
@@ -95,11 +98,11 @@ public final class Introductions {
     }
 
     /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
-    public void groupStarted(GossipGroup group) {
+    public void groupStarted(VotingGroup group) {
         recovery.groupStarted();
         updateFilters(group.id(), group);
         changed(group.id());
-        group.state().members().stream()
+        group.members().stream()
                 .filter(id -> id != peers.memberId() && !recovery.getsPages(id))
                 .forEach(this::introduce);
     }
@@ -123,14 +126,14 @@ public final class Introductions {
     /* Looks at the touched groups, and sends the pages that are due. */
     private void flush() {
         for (Long id = touched.pollFirst(); id != null; id = touched.pollFirst()) {
-            GossipGroup group = groups.get(id);
+            VotingGroup group = groups.get(id);
             updateFilters(id, group);
             recovery.update(id);
         }
         recovery.pages().send(recovery::getsPages);
     }
 
-    private void updateFilters(long id, @Nullable GossipGroup group) {
+    private void updateFilters(long id, @Nullable VotingGroup group) {
         full.update(id, group);
         lagging.update(id, group);
         skips.update(id, group);
@@ -193,7 +196,7 @@ public final class Introductions {
                 ? List.of()
                 : peers.book().ownClaim();
         GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
-                .map(GossipGroup::id).collect(Collectors.toSet()));
+                .map(VotingGroup::id).collect(Collectors.toSet()));
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),

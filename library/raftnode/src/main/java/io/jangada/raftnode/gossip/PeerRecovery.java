@@ -1,13 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
+import io.jangada.raft.BasicStatus;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Node;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.group.Fence;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -18,6 +20,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
+import io.jangada.raftnode.recovery.Fence;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.Losses;
@@ -36,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Connects recovery to the introductions. A member plays both parts: its {@link LossCheck} asks whether it has lost data, and its
@@ -54,7 +58,6 @@ public final class PeerRecovery {
     private final PagedReports pages;
     private final Run run;
     private final AtomicInteger startCount = new AtomicInteger();
-    private final Rivals rivals = new Rivals();
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
 
@@ -70,16 +73,18 @@ public final class PeerRecovery {
         run = file.saved().run();
     }
 
-    /** Makes the recovery of a group that starts. For the thread that starts it. */
-    public VotingGroup newGroup(Group group, GroupLoop loop, Node node, GroupStorage storage,
-            VotingRight.Start start, Acknowledgements acknowledgements, Rejoin rejoin) {
-        VotingRight right = new VotingRight(start, () -> group.status().membership(), loop::handle,
+    /** Makes the recovery of a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
+    public VotingGroup newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
+            Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
+            Acknowledgements acknowledgements, Supplier<BasicStatus> core) {
+        VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, id) -> group.level(level, event), losses, check::knowsMissingRun,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
-                        && Generations.isEmptyStart(node.status().last()));
-        return new VotingGroup(group, loop, fence, storage, right, acknowledgements, rejoin);
+                        && Generations.isEmptyStart(core.get().last()));
+        return new VotingGroup(group, inbox, atOnce, fence, storage, right, acknowledgements,
+                new Rejoin(group, effects));
     }
 
     /** Counts a start of a group. Any thread. */
@@ -168,7 +173,7 @@ public final class PeerRecovery {
      */
     void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .forEach(group -> Rivals.begunWithout(group, peer));
+                .forEach(group -> group.begunWithout(peer));
         check.receiveAnswer(peer, answer);
         if (!getsPages(peer)) {
             check.refresh();
@@ -197,8 +202,8 @@ public final class PeerRecovery {
                 && group.votingRight().isOnItsOwn()) {
             if (isFromLeader) {
                 Introduction last = peers.introduction(message.from());
-                group.loop().executeAlways(() -> rivals.heardLeader(group, message.from(),
-                        last == null ? List.of() : last.addresses()));
+                group.inbox().post(new GroupEvent.RivalHeard(
+                        new Member(message.from(), last == null ? List.of() : last.addresses())));
             }
             return false;
         }

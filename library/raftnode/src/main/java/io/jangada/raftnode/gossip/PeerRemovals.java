@@ -2,6 +2,8 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.FormerGroups;
@@ -9,6 +11,7 @@ import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Row;
+import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.VotingGroup;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -39,14 +43,18 @@ public final class PeerRemovals {
     private record Orphan(long peer, long group) {}
 
     private final Peers peers;
-    private final Groups<GossipGroup> groups;
+    private final Groups<VotingGroup> groups;
     private final FormerGroups former;
     private final PromiseLedger ledger;
     private final Heartbeats heartbeats;
+    private final Executor nodeLoop;
+    private final Groups<Reads> reads;
     private Set<Orphan> orphans = Set.of();
 
-    public PeerRemovals(Peers peers, Groups<GossipGroup> groups, FormerGroups former,
-            PromiseLedger ledger, Heartbeats heartbeats) {
+    public PeerRemovals(Peers peers, Groups<VotingGroup> groups, FormerGroups former,
+            PromiseLedger ledger, Heartbeats heartbeats, Groups<Reads> reads, Executor nodeLoop) {
+        this.reads = reads;
+        this.nodeLoop = nodeLoop;
         this.peers = peers;
         this.groups = groups;
         this.former = former;
@@ -64,16 +72,17 @@ public final class PeerRemovals {
             return;
         }
         new TreeMap<>(logs).forEach((id, log) -> {
-            GossipGroup group = groups.get(id);
-            if (group != null && !group.state().members().contains(peer)
-                    && canJudge(group.voting(), peer, log)) {
-                CompletableFuture<?> unusedEnd = group.wasRemoved().apply(peer)
-                        .thenAccept(isRemoved -> {
-                            if (isRemoved) {
-                                group.voting().loop()
-                                        .executeAlways(() -> tell(peer, group.state(), reply));
+            VotingGroup group = groups.get(id);
+            Reads reader = reads.get(id);
+            if (group != null && reader != null && !group.members().contains(peer)
+                    && canJudge(group, peer, log)) {
+                CompletableFuture<?> unusedEnd = reader.read(Consistency.LINEARIZABLE)
+                        .thenAcceptAsync(read -> {
+                            if (read instanceof ReadResult.Ready
+                                    && group.status().membership().lacks(peer)) {
+                                tell(peer, group.group(), reply);
                             }
-                        });
+                        }, nodeLoop);
             }
         });
     }
@@ -88,10 +97,8 @@ public final class PeerRemovals {
 
     /* The message comes first: a refusal names no group, so a peer with several groups may doubt it. */
     private void tell(long peer, Group group, Consumer<PeerMessage> reply) {
-        if (!group.members().contains(peer)) {
-            reply.accept(new PeerMessage.Removed(group.id(), group.status().membership().index()));
-            peers.maybeRefuse(peer);
-        }
+        reply.accept(new PeerMessage.Removed(group.id(), group.status().membership().index()));
+        peers.maybeRefuse(peer);
     }
 
     /** Makes one round over the groups that have moved away. */
@@ -113,9 +120,9 @@ public final class PeerRemovals {
     }
 
     private boolean isOrphan(long peer, FormerGroups.LastMembers last) {
-        GossipGroup here = groups.get(last.group());
-        boolean isAway = here == null || here.state().status().isRemoved()
-                || here.state().status().isStopped();
+        VotingGroup here = groups.get(last.group());
+        boolean isAway = here == null || here.status().isRemoved()
+                || here.status().isStopped();
         return isAway && last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())
                 && heartbeats.row(peer, last.group()).state() != Row.State.FOLLOWS;
     }

@@ -3,9 +3,11 @@ package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.group.Groups;
+import io.jangada.raftnode.group.SkippedEntries;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Skips;
+import io.jangada.raftnode.recovery.VotingGroup;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -24,17 +26,17 @@ final class PeerSkips {
             + " made a snapshot since, stop the group there. If the others still commit writes,"
             + " discard it there, and start it with GroupStart.JOIN and an empty state";
 
-    private final Groups<GossipGroup> groups;
+    private final Groups<VotingGroup> groups;
     private final GroupFilter skipping = new GroupFilter(
             group -> !group.skipped().skipped().isEmpty());
     private final Peers peers;
 
-    PeerSkips(Groups<GossipGroup> groups, Peers peers) {
+    PeerSkips(Groups<VotingGroup> groups, Peers peers) {
         this.groups = groups;
         this.peers = peers;
     }
 
-    void update(long id, @Nullable GossipGroup group) {
+    void update(long id, @Nullable VotingGroup group) {
         skipping.update(id, group);
     }
 
@@ -43,14 +45,14 @@ final class PeerSkips {
         Introduction last = peers.introduction(peer);
         Skips ofPeer = last == null ? Skips.NONE : last.skips();
         Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
-                .collect(Collectors.toMap(GossipGroup::id, group -> group.skipped().skipped()));
+                .collect(Collectors.toMap(VotingGroup::id, group -> group.skipped().skipped()));
         Set<Long> disputed = namedIn(ofPeer)
                 .filter(group -> group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id())))
-                .map(GossipGroup::id).collect(Collectors.toSet());
+                .map(VotingGroup::id).collect(Collectors.toSet());
         return new Skips(skipped, disputed);
     }
 
-    private Stream<GossipGroup> namedIn(Skips skips) {
+    private Stream<VotingGroup> namedIn(Skips skips) {
         return Stream.concat(skips.skipped().keySet().stream(), skips.disputed().stream()).sorted()
                 .distinct()
                 .map(groups::get).filter(Objects::nonNull);
@@ -61,18 +63,18 @@ final class PeerSkips {
         namedIn(ofPeer).forEach(group -> compare(group, peer, ofPeer));
     }
 
-    private static void compare(GossipGroup group, long peer, Skips ofPeer) {
+    private static void compare(VotingGroup group, long peer, Skips ofPeer) {
         boolean hadDiffered = group.skipped().differs(peer);
         Optional<String> failure = group.skipped().compare(peer,
                 ofPeer.disputed().contains(group.id()), ofPeer.skippedIn(group.id()),
-                group.state().members().size());
+                group.members().size());
         if (failure.isPresent()) {
-            group.voting().loop().fail(new IllegalStateException("group " + group.id() + ": "
+            group.inbox().fail(new IllegalStateException("group " + group.id() + ": "
                     + failure.get() + ADVICE));
         } else if (!hadDiffered && group.skipped().differs(peer)) {
-            LOGGER.log(group.state().level(Level.ERROR, "members skip different entries"),
+            LOGGER.log(group.group().level(Level.ERROR, "members skip different entries"),
                     "members differ in the entries that they skip group="
-                            + group.id() + " member=" + Long.toHexString(group.state().memberId())
+                            + group.id() + " member=" + Long.toHexString(group.group().memberId())
                             + " peer="
                             + Long.toHexString(peer) + ADVICE);
         }

@@ -36,7 +36,7 @@ public final class RemovalNotices {
         long known = status.electorate().index();
         boolean isOutdated = known == 0 || (notice.index() != 0 && notice.index() < known);
         if (status.isRemoved() || !isOutdated) {
-            group.loop().submit(new GroupEvent.RemovedBy(peer));
+            group.inbox().post(new GroupEvent.RemovedBy(peer));
         }
     }
 
@@ -51,9 +51,9 @@ public final class RemovalNotices {
         if (peers.isShared()) {
             nodeLoop.execute(() -> groups.stream()
                     .filter(group -> isShutOut(group, peer))
-                    .forEach(group -> group.loop().submit(new GroupEvent.RemovedBy(peer))));
+                    .forEach(group -> group.inbox().post(new GroupEvent.RemovedBy(peer))));
         } else { // The peer need not be a known member: it may have joined after the removal.
-            groups.stream().forEach(group -> group.loop().submit(new GroupEvent.RemovedBy(peer)));
+            groups.stream().forEach(group -> group.inbox().post(new GroupEvent.RemovedBy(peer)));
         }
     }
 

@@ -76,11 +76,11 @@ public final class ApplyHealth {
     }
 
     /** Takes the result of a check. A restore and a wait for free space may take any time, so neither counts as a hang. */
-    void checked(GroupEvent.ApplyChecked check, boolean lacksRoom) {
+    void checked(GroupEvent.ApplyChecked check, boolean isRestoring, boolean lacksRoom) {
         int callChecks = check.waited().callChecks();
         int threadChecks = check.waited().threadChecks();
         // A hang begins only at a multiple of the limit, so that a call has time to return after such a wait.
-        boolean mayBeginHang = callChecks % HANG_CHECKS == 0 && !check.isRestoring() && !lacksRoom;
+        boolean mayBeginHang = callChecks % HANG_CHECKS == 0 && !isRestoring && !lacksRoom;
         if (callChecks >= HANG_CHECKS && (mayBeginHang || byChecks == ApplyState.HANGS)) {
             byChecks = ApplyState.HANGS;
         } else if (threadChecks >= PATIENCE_CHECKS && check.sharesThreads()) {

@@ -47,7 +47,7 @@ final class FullDisks {
             return DropReason.DISK_FULL;
         }
         if (isOwnFull) {
-            effects.add(new GroupEffect.GiveUpLeadership(false));
+            effects.add(new GroupEffect.GiveUpLeadership());
             return DropReason.TRANSFER_IN_PROGRESS;
         }
         return null;

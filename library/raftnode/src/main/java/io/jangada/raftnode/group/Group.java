@@ -3,9 +3,15 @@ package io.jangada.raftnode.group;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
+import io.jangada.raft.RawNode;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerHealth;
@@ -18,13 +24,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one group on this member, beside its core and its log: leader, members, disks and sleep. It has the shape of the core.
- * {@link #step} takes an event, publishes a {@link GroupStatus}, and returns the effects for the caller to perform. It calls no other part.
+ * The state that all parts of a group share: time, leader, members, disks and sleep. It calls no part. After each change it publishes a
+ * {@link GroupStatus}, and only then hands out the change's effects.
  *
- * <p>Only the node loop calls {@link #step}. The other methods are thread-safe.
+ * <p>Only the node loop changes it, unless a method says otherwise. Any thread may read it, except through {@link #core} and {@link #health}.
  */
 public final class Group {
     private static final Logger LOGGER = Loggers.named("membership.Standing");
@@ -34,6 +43,16 @@ public final class Group {
     private final LogLevels levels;
     private final FullDisks disks;
     private final ApplyHealth apply;
+    private final CoreView core;
+    private final PeerHealth health;
+    private final SkippedEntries skipped;
+    private final Clock clock;
+    private final Consumer<GroupEffect> out;
+    private final Observers observers = new Observers(this);
+    private final Laziness laziness = new Laziness();
+    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private long now;
+    private long requestTick;
     private long term;
     private RoleName role = RoleName.FOLLOWER;
     private long leader;
@@ -49,71 +68,47 @@ public final class Group {
     private boolean isAsleep;
     private boolean hasHeardRival;
     private OptionalLong unreadableNanos = OptionalLong.empty();
+    private long firstIndex;
+    private boolean isUnelectable;
+    private @Nullable StateComparison difference;
     private boolean isStopped;
     private @Nullable Throwable failure;
 
-    /** Written by the node loop after each event, read by all. */
+    /** Written by the node loop after each change, read by all. */
     private volatile GroupStatus status;
+    /** Written by the state machine's thread, read by all. */
+    private volatile boolean isThrottled;
 
-    /** A follower in {@code term} that knows no leader, and does not vote yet. */
-    public Group(GroupConfig config, long memberId, long term, AppliedMembership membership,
-            PeerHealth health, LogLevels levels) {
+    /** A follower that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
+    public Group(GroupConfig config, RawNode raw, AppliedState applied, PeerHealth health,
+            UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
+            Consumer<GroupEffect> out) {
         this.config = config;
-        this.memberId = memberId;
-        this.term = term;
-        this.membership = membership;
+        this.health = health;
+        this.clock = clock;
+        this.out = out;
         this.levels = levels;
+        core = new CoreView(raw);
+        skipped = new SkippedEntries(config.skippedEntries(), standIn, applied.index());
+        membership = AppliedMembership.of(applied.index(), applied.confState());
+        memberId = core.basicStatus().id();
+        term = core.term();
         disks = new FullDisks(memberId, health);
         apply = new ApplyHealth(config.tick());
         isRemoved = membership.lacks(memberId);
         status = currentStatus();
     }
 
-    /** Takes {@code event}, and returns its effects in the order in which to perform them. */
-    public List<GroupEffect> step(GroupEvent event) {
+    /** Lets a tick pass. {@code isLogOverLimit}: the log is above its limit on the disk, and has unapplied entries of this group only there. */
+    public void tick(boolean isLogOverLimit) {
+        now++;
+        requestTick += isThrottled ? 0 : 1;
         List<GroupEffect> effects = new ArrayList<>();
-        switch (event) {
-            case GroupEvent.Tick tick -> handleTick(tick, effects);
-            case GroupEvent.TermChanged(long now) -> {
-                maybeEndLeadership(effects);
-                term = now;
-            }
-            case GroupEvent.TermApplied(long applied) -> maybeBeginLeadership(applied, effects);
-            case GroupEvent.ApplyChecked check -> apply.checked(check, status.lacksRoom());
-            case GroupEvent.RoleChanged(SoftState state) -> handleRole(state, effects);
-            case GroupEvent.MembershipChanged change -> handleMembership(change, effects);
-            case GroupEvent.RemovedBy(long peer) -> {
-                isRemoved = true;
-                effects.add(new GroupEffect.Notify(one -> one.removedBy(peer)));
-            }
-            case GroupEvent.RecoveryAdvanced(boolean now) -> handleRecovery(now, effects);
-            case GroupEvent.PrioritiesSet(Map<Long, Integer> now) -> handlePriorities(now, effects);
-            case GroupEvent.LogFull(boolean now) -> handleDisks(now, isStateFull, effects);
-            case GroupEvent.StateFull(boolean now) -> handleDisks(isLogFull, now, effects);
-            case GroupEvent.Overloaded ignored -> apply.refused();
-            case GroupEvent.SleepChanged(boolean now) -> isAsleep = now;
-            case GroupEvent.RivalHeard ignored -> hasHeardRival = true;
-            case GroupEvent.ReadFailed(long nanos) -> unreadableNanos = OptionalLong.of(nanos);
-            case GroupEvent.Stopped stopped -> {
-                isStopped = true;
-                failure = stopped.failure();
-                servedTerm = 0; // Observers reports this with the stop.
-                role = RoleName.FOLLOWER;
-                leader = leader == memberId ? 0 : leader;
-                effects.add(new GroupEffect.Rebalance());
-                effects.add(new GroupEffect.SendReport());
-            }
-        }
-        status = currentStatus();
-        return effects;
-    }
-
-    private void handleTick(GroupEvent.Tick tick, List<GroupEffect> effects) {
-        if (apply.tick(tick.now(), tick.core())) {
-            effects.add(new GroupEffect.GiveUpLeadership(true));
+        if (apply.tick(now, core.basicStatus())) {
+            effects.add(new GroupEffect.GiveWayToQuicker());
         }
         // A burst also pushes unapplied entries out of memory, and must not count as a full disk.
-        if (isBacklogFull != (apply.isBehind() && tick.isLogOverLimit())) {
+        if (isBacklogFull != (apply.isBehind() && isLogOverLimit)) {
             isBacklogFull = !isBacklogFull;
             effects.add(new GroupEffect.Introduce());
             if (isBacklogFull) {
@@ -123,9 +118,19 @@ public final class Group {
             }
         }
         decideOnDisks(effects);
+        publish(effects);
     }
 
-    private void handleRole(SoftState state, List<GroupEffect> effects) {
+    public void termChanged(long next) {
+        List<GroupEffect> effects = new ArrayList<>();
+        maybeEndLeadership(effects);
+        term = next;
+        publish(effects);
+    }
+
+    /** Follows the core to another leader or role. */
+    public void roleChanged(SoftState state) {
+        List<GroupEffect> effects = new ArrayList<>();
         long inTerm = term;
         if (state.role() != RoleName.LEADER) {
             maybeEndLeadership(effects);
@@ -140,19 +145,21 @@ public final class Group {
             effects.add(new GroupEffect.Notify(one -> one.leaderChanged(state.leader(), inTerm)));
             decideOnDisks(effects);
             if (leader == memberId && apply.state().mustNotLead()) { // Raft's elections look only at the logs.
-                effects.add(new GroupEffect.GiveUpLeadership(false));
+                effects.add(new GroupEffect.GiveUpLeadership());
             }
         }
         if (state.role() != role) {
             role = state.role();
             effects.add(new GroupEffect.Notify(one -> one.roleChanged(state.role(), inTerm)));
         }
+        publish(effects);
     }
 
-    private void maybeBeginLeadership(long appliedTerm, List<GroupEffect> effects) {
+    /** Records that the state machine has applied an entry of {@code appliedTerm}, and so all entries of earlier terms. */
+    public void termApplied(long appliedTerm) {
         if (role == RoleName.LEADER && appliedTerm == term && servedTerm == 0) {
             servedTerm = term;
-            effects.add(new GroupEffect.Notify(one -> one.leadershipBegan(appliedTerm)));
+            publish(new GroupEffect.Notify(one -> one.leadershipBegan(appliedTerm)));
         }
     }
 
@@ -164,35 +171,52 @@ public final class Group {
         }
     }
 
-    private void handleMembership(GroupEvent.MembershipChanged change, List<GroupEffect> effects) {
+    /** Returns whether the group moves away from this host: this member is removed, or gives up its vote. */
+    public boolean membershipChanged(long index, ConfState next) {
         boolean wasVoter = membership.confState().voters().contains(memberId);
-        membership = AppliedMembership.of(change.index(), change.confState());
+        membership = AppliedMembership.of(index, next);
         isRemoved = membership.lacks(memberId);
-        effects.add(new GroupEffect.UpdatePeers(change, isRemoved
-                || (votes && wasVoter && !change.confState().voters().contains(memberId))));
-        effects.add(new GroupEffect.Rebalance());
+        publish(new GroupEffect.Rebalance());
+        return isRemoved || (votes && wasVoter && !next.voters().contains(memberId));
     }
 
-    private void handleRecovery(boolean now, List<GroupEffect> effects) {
-        if (votes != now) {
-            votes = now;
+    public void removedBy(long peer) {
+        isRemoved = true;
+        publish(new GroupEffect.Notify(one -> one.removedBy(peer)));
+    }
+
+    public void recoveryAdvanced(boolean mayVote) {
+        List<GroupEffect> effects = new ArrayList<>();
+        if (votes != mayVote) {
+            votes = mayVote;
             effects.add(new GroupEffect.StepCore(new LocalEvent.Abstain(!votes)));
         }
         effects.add(new GroupEffect.SendReport());
+        publish(effects);
     }
 
-    private void handlePriorities(Map<Long, Integer> now, List<GroupEffect> effects) {
-        if (!now.equals(priorities)) {
-            priorities = now;
-            effects.add(new GroupEffect.Rebalance());
+    public void prioritiesSet(Map<Long, Integer> next) {
+        if (!next.equals(priorities)) {
+            priorities = next;
+            publish(new GroupEffect.Rebalance());
         }
     }
 
-    private void handleDisks(boolean log, boolean state, List<GroupEffect> effects) {
+    public void logFull(boolean isFull) {
+        disksChanged(isFull, isStateFull);
+    }
+
+    public void stateFull(boolean isFull) {
+        disksChanged(isLogFull, isFull);
+    }
+
+    private void disksChanged(boolean log, boolean state) {
+        List<GroupEffect> effects = new ArrayList<>();
         isLogFull = log;
         isStateFull = state;
         effects.add(new GroupEffect.Introduce());
         decideOnDisks(effects);
+        publish(effects);
     }
 
     private void decideOnDisks(List<GroupEffect> effects) {
@@ -206,13 +230,84 @@ public final class Group {
         }
     }
 
+    public void applyChecked(GroupEvent.ApplyChecked check, boolean isRestoring) {
+        apply.checked(check, isRestoring, status.lacksRoom());
+        publish();
+    }
+
+    /** Records that this leader has refused a proposal at {@code RaftConfig.maxUncommittedBytes}. */
+    public void overloaded() {
+        apply.refused();
+    }
+
+    /** Records whether the state machine's storage holds its writes back on purpose. The state machine's thread. */
+    public void throttled(boolean isNow) {
+        isThrottled = isNow;
+    }
+
+    public void asleep(boolean isNow) {
+        isAsleep = isNow;
+        publish();
+    }
+
+    public void logBeginsAt(long index) {
+        firstIndex = index;
+        publish();
+    }
+
+    /** Records that the disk has failed to give old entries back. */
+    public void readFailed() {
+        unreadableNanos = OptionalLong.of(nanos());
+        publish();
+    }
+
+    /** Records that this member leads alone, and has heard the leader of another group of its number. */
+    public void rivalHeard() {
+        hasHeardRival = true;
+        publish();
+    }
+
+    public void unelectable(boolean isNow) {
+        isUnelectable = isNow;
+        publish();
+    }
+
+    /** Records the last difference between the members; null if all agree. */
+    public void membersDiffer(@Nullable StateComparison found) {
+        difference = found;
+        publish();
+    }
+
+    /** Returns true for the first caller, which must stop the group. Any thread. */
+    public boolean maybeBeginStop() {
+        return isStopping.compareAndSet(false, true);
+    }
+
+    public void stopped(@Nullable Throwable cause) {
+        isStopped = true;
+        failure = cause;
+        servedTerm = 0; // Observers reports this with the stop.
+        role = RoleName.FOLLOWER;
+        leader = leader == memberId ? 0 : leader;
+        publish(new GroupEffect.Rebalance(), new GroupEffect.SendReport());
+    }
+
+    private void publish(GroupEffect... effects) {
+        publish(List.of(effects));
+    }
+
+    private void publish(List<GroupEffect> effects) {
+        status = currentStatus();
+        effects.forEach(out);
+    }
+
     private GroupStatus currentStatus() {
         return new GroupStatus(term, role, leader, servedTerm, membership, priorities, isRemoved,
                 votes,
                 isLogFull || isStateFull, isBacklogFull, Optional.ofNullable(refusal),
                 isStopped ? ApplyState.KEEPS_UP : apply.state(), isAsleep, hasHeardRival,
-                unreadableNanos, isStopped,
-                Optional.ofNullable(failure));
+                unreadableNanos, requestTick, firstIndex, isUnelectable,
+                Optional.ofNullable(difference), isStopped, Optional.ofNullable(failure));
     }
 
     public GroupStatus status() {
@@ -221,6 +316,50 @@ public final class Group {
 
     public GroupConfig config() {
         return config;
+    }
+
+    public CoreView core() {
+        return core;
+    }
+
+    public PeerHealth health() {
+        return health;
+    }
+
+    public Observers observers() {
+        return observers;
+    }
+
+    public Laziness laziness() {
+        return laziness;
+    }
+
+    public SkippedEntries skipped() {
+        return skipped;
+    }
+
+    public boolean isThrottled() {
+        return isThrottled;
+    }
+
+    /** Whether the group has stopped, or is stopping. */
+    public boolean isStopped() {
+        return isStopping.get();
+    }
+
+    /** The number of ticks so far. It stands still while the group sleeps. Node loop. */
+    public long now() {
+        return now;
+    }
+
+    /** The time by the host's clock. */
+    public long nanos() {
+        return clock.nanos();
+    }
+
+    /** The number of ticks in {@code nanos}, rounded up; at least 1. */
+    public long ticksIn(long nanos) {
+        return Math.max(1, Math.ceilDiv(nanos, config.tick().toNanos()));
     }
 
     /** The number of the group. */

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.group;
 
-/** A part of a group that has work in progress, such as proposals or reads. The node loop calls these methods. */
+/** A part of a group that has work in progress, such as proposals or reads. It takes events and hands out effects on the node loop. */
 public interface GroupPart {
-    /** Called once, in the first task of the group. */
+    /** Called once, when the group starts. */
     default void start() {}
 
     /** Called at each tick while the group is awake. */

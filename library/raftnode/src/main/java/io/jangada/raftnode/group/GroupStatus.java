@@ -4,6 +4,7 @@ package io.jangada.raftnode.group;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import java.util.Map;
@@ -24,6 +25,10 @@ import java.util.function.LongPredicate;
  * @param refusal why this member refuses commands while disks are full
  * @param apply how well the state machine works; a stopped group has nothing to apply, and so keeps up
  * @param unreadableNanos when this member last failed to read old entries
+ * @param requestTick the clock for the timeouts of proposals and reads; it stands still while the group sleeps or is throttled
+ * @param firstIndex the first index that the log still has
+ * @param isUnelectable whether too many voters have lost data for an election
+ * @param difference the last difference between the members' states, unless all have agreed since
  * @param failure what has stopped the group
  */
 public record GroupStatus(long term, RoleName role, long leader, long servedTerm,
@@ -31,7 +36,9 @@ public record GroupStatus(long term, RoleName role, long leader, long servedTerm
         Map<Long, Integer> priorities, boolean isRemoved, boolean votes, boolean lacksRoom,
         boolean isBacklogFull, Optional<DropReason> refusal, ApplyState apply,
         boolean isAsleep,
-        boolean hasHeardRival, OptionalLong unreadableNanos, boolean isStopped,
+        boolean hasHeardRival, OptionalLong unreadableNanos,
+        long requestTick, long firstIndex, boolean isUnelectable,
+        Optional<StateComparison> difference, boolean isStopped,
         Optional<Throwable> failure) {
     public ConfState confState() {
         return membership.confState();

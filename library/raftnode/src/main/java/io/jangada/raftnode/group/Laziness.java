@@ -14,15 +14,9 @@ import org.jspecify.annotations.Nullable;
  * A lazy member learns of commits with the next entries or the leader's next tick, and applies entries in batches (ADR 20). Thread-safe.
  */
 public final class Laziness {
-    private final Runnable changed;
     /* Written by the application, read by any thread. */
     private volatile @Nullable Predicate<Bytes> mayWait;
     private volatile boolean isLazy;
-
-    /** @param changed runs after the member has become lazy, or has stopped being lazy; any thread */
-    public Laziness(Runnable changed) {
-        this.changed = changed;
-    }
 
     /** Names the commands that lazy members may apply late. All members must name the same ones. */
     public void mayWait(Predicate<Bytes> command) {
@@ -33,12 +27,13 @@ public final class Laziness {
         return isLazy;
     }
 
-    /** One thread at a time. */
-    public void lazy(boolean now) {
-        if (isLazy != now) {
-            isLazy = now;
-            changed.run();
+    /** Returns whether this is a change. One thread at a time. */
+    public boolean lazy(boolean now) {
+        if (isLazy == now) {
+            return false;
         }
+        isLazy = now;
+        return true;
     }
 
     /** The index of the last of {@code entries} that {@code member} must apply at once, even if it is lazy; 0 if there is none. */

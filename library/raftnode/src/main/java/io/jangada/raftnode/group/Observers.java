@@ -17,7 +17,7 @@ public final class Observers {
     private final Group group;
     private final List<RaftObserver> observers = new CopyOnWriteArrayList<>();
 
-    public Observers(Group group) {
+    Observers(Group group) {
         this.group = group;
     }
 

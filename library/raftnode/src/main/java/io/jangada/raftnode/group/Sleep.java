@@ -2,15 +2,14 @@
 package io.jangada.raftnode.group;
 
 import io.jangada.raft.BasicStatus;
-import io.jangada.raft.RawNode;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Row;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Decides at each tick whether this member of a group may stop ticking (ADR 24). The member must have no open work, and must have applied
@@ -22,18 +21,17 @@ import java.util.Map;
  * without a leader  it cannot win an election: it may not vote, or no peer runs the group
  * </pre>
  *
- * <p>Each task of the group wakes it, and so does a change of a {@link Row} on which its sleep depends. Safety does not depend on this class. To the core,
+ * <p>Most events wake the group, and so does a change of a {@link Row} on which its sleep depends. Safety does not depend on this class. To the core,
  * sleep is only a slow clock, and leases do not count ticks.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
  */
 public final class Sleep implements GroupPart {
     private final Group group;
-    private final GroupLoop loop;
+    private final Consumer<GroupEffect> effects;
     private final PeerHealth health;
     private final Heartbeats heartbeats;
-    private final RawNode core;
-    private final Node node;
+    private final CoreView core;
     private final OwnRows rows;
     /** The ticks that the core has counted since the last message of its leader. */
     private long unheardTicks;
@@ -44,14 +42,12 @@ public final class Sleep implements GroupPart {
     /** Set by the network's threads, cleared at each tick. */
     private volatile boolean hasHeardLeader;
 
-    public Sleep(Group group, GroupLoop loop, PeerHealth health, Heartbeats heartbeats,
-            RawNode core, Node node) {
+    public Sleep(Group group, Consumer<GroupEffect> effects, Heartbeats heartbeats) {
         this.group = group;
-        this.loop = loop;
-        this.health = health;
+        this.effects = effects;
+        health = group.health();
         this.heartbeats = heartbeats;
-        this.core = core;
-        this.node = node;
+        core = group.core();
         rows = new OwnRows(group, heartbeats);
     }
 
@@ -76,15 +72,15 @@ public final class Sleep implements GroupPart {
     }
 
     /**
-     * Puts the group to sleep, or gives the core a tick.
+     * Returns true if the group may sleep. Otherwise gives the core a tick.
      *
      * @param isRepairQueued whether this member has lost data, and other groups recover first
      * @param isIdle whether no part of the group outside the core waits for ticks
      */
-    public void sleepOrTick(boolean isRepairQueued, boolean isIdle) {
+    public boolean sleepOrTick(boolean isRepairQueued, boolean isIdle) {
         if (!heartbeats.isOn()) {
-            node.tick();
-            return;
+            effects.accept(new GroupEffect.TickCore());
+            return false;
         }
         noteHeard();
         BasicStatus status = core.basicStatus();
@@ -92,10 +88,10 @@ public final class Sleep implements GroupPart {
         rows.tell(own);
         if (isIdle && (own.isAbsent() || isSettled(status))
                 && peersAllowSleep(own, status)) {
-            loop.sleep();
-        } else {
-            tickCore();
+            return true;
         }
+        tickCore();
+        return false;
     }
 
     private void noteHeard() {
@@ -103,7 +99,7 @@ public final class Sleep implements GroupPart {
             hasHeardLeader = false;
             unheardTicks = 0;
             timerTicks = 0;
-            heardNanos = loop.nanos();
+            heardNanos = group.nanos();
         }
     }
 
@@ -167,37 +163,33 @@ public final class Sleep implements GroupPart {
         timerTicks++;
         if (timerTicks > group.config().electionTimeoutTicks() / 2 && isLeaderAlive()) {
             timerTicks = 1;
-            node.step(new Message.Heartbeat(core.leader(), group.memberId(), core.term(), 0, 0));
+            effects.accept(new GroupEffect.StepMessage(
+                    new Message.Heartbeat(core.leader(), group.memberId(), core.term(), 0, 0)));
         }
-        node.tick();
+        effects.accept(new GroupEffect.TickCore());
     }
 
-    /** Wakes the group if its sleep depends on the row of {@code peer}, which has changed. */
-    public void rowChanged(long peer) {
-        if (isFellowFollower(peer)) {
-            return;
-        }
-        loop.wake();
+    /** Records that the row of {@code peer} has changed. Returns whether that peer is the leader, and has fallen silent. */
+    public boolean rowChanged(long peer) {
         rows.peerChanged(peer);
-        if (peer == core.leader() && row(peer).isAbsent()) {
-            loop.execute(() -> countSilence(peer));
-        }
+        return peer == core.leader() && row(peer).isAbsent();
     }
 
-    private boolean isFellowFollower(long peer) {
+    /** Whether the row of {@code peer} does not matter for this member's sleep. */
+    public boolean isFellowFollower(long peer) {
         long leader = core.leader();
         return leader != 0 && !isSelf(leader) && peer != leader && rows.members().contains(peer)
                 && row(peer).state() != Row.State.LEADS;
     }
 
-    /* Gives the core the ticks that it has slept through since its leader fell silent. Otherwise the election would take a timeout longer. */
-    private void countSilence(long leader) {
+    /** Gives the core the ticks that it has slept through since its leader fell silent. Otherwise the election would take a timeout longer. */
+    public void countSilence(long leader) {
         noteHeard();
-        long silentNanos = Math.min(heartbeats.silentNanos(leader), loop.nanos() - heardNanos);
+        long silentNanos = Math.min(heartbeats.silentNanos(leader), group.nanos() - heardNanos);
         long silentTicks = Math.min(silentNanos / group.config().tick().toNanos(),
                 group.config().electionTimeoutTicks() - 1);
         for (; timerTicks < silentTicks && core.leader() == leader; timerTicks++) {
-            core.tick();
+            effects.accept(new GroupEffect.CountSleptTick());
         }
     }
 

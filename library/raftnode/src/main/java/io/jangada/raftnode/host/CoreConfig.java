@@ -5,7 +5,6 @@ import io.jangada.raft.RaftConfig;
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.log.GroupRecovery;
 import java.util.SplittableRandom;
 
@@ -23,10 +22,10 @@ final class CoreConfig {
 
     private CoreConfig() {}
 
-    static RaftConfig of(Group group, GroupRecovery.Recovered recovered, long seed,
+    static RaftConfig of(GroupConfig config, long memberId, GroupRecovery.Recovered recovered,
+            long seed,
             RaftTracer tracer) {
-        GroupConfig config = group.config();
-        return RaftConfig.builder(group.memberId(), recovered.storage(), new SplittableRandom(seed))
+        return RaftConfig.builder(memberId, recovered.storage(), new SplittableRandom(seed))
                 .electionTimeoutTicks(config.electionTimeoutTicks())
                 .heartbeatTicks(config.heartbeatTicks())
                 .appliedIndex(recovered.applied().index())

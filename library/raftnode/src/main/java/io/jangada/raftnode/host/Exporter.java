@@ -8,62 +8,72 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.log.LogTail;
-import io.jangada.raftnode.loops.ApplyLoop;
-import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.loops.GuardedMachine;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.wal.SnapshotFile;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.StoredGroup;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 
-/**
- * Makes the exports of a group. The node loop reads the log, then the apply loop takes the state, then a background thread writes both.
- * The log comes first, because the group may compact it behind any state that was taken earlier. Thread-safe: immutable.
- */
-record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop,
-        GroupStorage storage, RunningNode<?> node, StateMachine<?> machine) {
+/** Makes one export of a group that runs, or that a failure has stopped. Thread-safe: immutable. */
+record Exporter(RunningNode<?> node, Path file) {
+    private static final long PAGE_BYTES = 4 << 20;
+
+    /** See {@code RaftNode.export}. */
+    CompletableFuture<GroupExport> export() {
+        if (node.group.isStopped()) {
+            return node.ended.thenCompose(ignored -> node.group.status().failure().isPresent()
+                    ? node.host.failedGroups.atRest(node, this::writeFailed)
+                    : CompletableFuture.failedFuture(refusal("the group has stopped")));
+        }
+        CompletableFuture<GroupExport> done = node.call(end -> new GroupEvent.Export(file, end));
+        CompletableFuture<?> unusedStop = node.ended
+                .thenRun(() -> done.completeExceptionally(refusal("the group has stopped")));
+        return done;
+    }
 
     /**
-     * See {@code RaftNode.export}.
-     *
-     * @param ended completes when the group has stopped, and its loops drop all tasks
+     * Reads the log on the node loop. Then the apply loop takes the state, and a background thread writes both. The log comes first, because
+     * the group may compact it behind any state that was taken earlier.
      */
-    CompletableFuture<GroupExport> export(ExportFile file, CompletableFuture<Void> ended) {
-        CompletableFuture<GroupExport> done = new GuardedFuture<>();
-        CompletableFuture<?> unusedStop = ended
-                .thenRun(() -> done.completeExceptionally(refusal("the group has stopped")));
-        loop.execute(() -> {
-            RaftStatus status = node.status();
-            // The log is ahead of the state while the state machine restores a snapshot. The export
-            // also waits until the state has the entries that have left memory.
-            long applied = Math.max(status.applied(), storage.firstIndexInMemory() - 1);
-            List<Entry> entries = entriesFrom(applied);
-            CompletableFuture<?> unusedEnd = takeState(applied)
-                    .thenApplyAsync(state -> write(file, state, entries),
-                            applyLoop::executeBeside)
-                    .thenAccept(tail -> done.complete(tail.summary(status.commit())))
-                    .exceptionally(failure -> {
-                        done.completeExceptionally(failure);
-                        return null;
-                    });
-        });
-        return done;
+    void begin(CompletableFuture<GroupExport> done) {
+        RaftStatus status = node.status();
+        // The log is ahead of the state while the state machine restores a snapshot. The export
+        // also waits until the state has the entries that have left memory.
+        long applied = Math.max(status.applied(), node.storage.firstIndexInMemory() - 1);
+        List<Entry> entries = entriesFrom(applied);
+        CompletableFuture<?> unusedEnd = takeState(applied)
+                .thenApplyAsync(state -> writeRunning(state, entries),
+                        node.applyLoop::executeBeside)
+                .thenAccept(tail -> done.complete(tail.summary(status.commit())))
+                .exceptionally(failure -> {
+                    done.completeExceptionally(failure);
+                    return null;
+                });
     }
 
     /* A removed member refuses reads. But it may have the last copy, if a rival group has reported its removal. */
     private CompletableFuture<StateSnapshot> takeState(long applied) {
-        return group.status().isRemoved() && node.status().applied() >= applied
-                ? CompletableFuture.supplyAsync(machine::snapshot, applyLoop)
+        StateMachine<?> machine = new GuardedMachine<>(node.machine);
+        return node.group.status().isRemoved() && node.status().applied() >= applied
+                ? CompletableFuture.supplyAsync(machine::snapshot, node.applyLoop)
                 : node.reads().read(Consistency.atLeast(applied), machine::snapshot)
                         .thenApply(this::state);
     }
@@ -74,14 +84,14 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
      */
     private List<Entry> entriesFrom(long applied) {
         List<Entry> entries = new ArrayList<>();
-        if (applied <= storage.lastIndex()) {
+        if (applied <= node.storage.lastIndex()) {
             try {
-                entries.add(empty(new EntryId(storage.term(applied), applied)));
+                entries.add(empty(new EntryId(node.storage.term(applied), applied)));
             } catch (CompactedException | UnavailableException impossible) {
                 throw new InvariantViolation("the log has no term at index " + applied);
             }
         }
-        entries.addAll(LogTail.entriesAfter(storage, applied));
+        entries.addAll(LogTail.entriesAfter(node.storage, applied));
         return entries;
     }
 
@@ -96,23 +106,65 @@ record Exporter(long clusterId, Group group, GroupLoop loop, ApplyLoop applyLoop
         };
     }
 
-    private LogTail write(ExportFile file, StateSnapshot state, List<Entry> entries) {
+    private LogTail writeRunning(StateSnapshot state, List<Entry> entries) {
         try (state) {
             if (state.at().index() == 0) {
                 throw refusal("the member has no state yet");
             }
-            LogTail tail = LogTail.after(state.at(), entries).skipping(group.config(),
-                    node.gossip().skipped()::standIn);
-            file.write(new ExportFile.Head(clusterId, group.id(), tail), state,
-                    () -> node.status().stopped());
-            return tail;
+            return write(LogTail.after(state.at(), entries), state, node.group::isStopped);
         } catch (IOException failed) {
             throw new CompletionException(failed);
         }
     }
 
+    /* A state in memory may have half of a command, so the last snapshot file takes its place. The caller holds the group's lock. */
+    private GroupExport writeFailed() throws IOException {
+        StoredGroup stored = node.host.writer.stored(node.group().id());
+        StateMachine<?> machine = new GuardedMachine<>(node.machine);
+        SnapshotMark mark = stored.mark();
+        if (machine.isPersistent() && machine.recover().index() >= Math.max(1, mark.index())) {
+            try (StateSnapshot state = machine.snapshot()) {
+                return writeStored(stored, state.at(), state);
+            }
+        }
+        SnapshotFile newest = node.host.snapshots.store().newest(stored.group()).orElse(null);
+        if (newest != null && newest.id().index() >= mark.index()) {
+            try (InputStream in = newest.open()) {
+                return writeStored(stored, new AppliedState(newest.id(), newest.confState()),
+                        in::transferTo);
+            }
+        }
+        if (machine.isPersistent() || !Generations.isEmptyStart(mark.id())) {
+            throw refusal("it has no state");
+        }
+        return writeStored(stored, new AppliedState(mark.id(), mark.confState()), ignored -> {});
+    }
+
+    private GroupExport writeStored(StoredGroup stored, AppliedState base, StateWriter state)
+            throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        long first = Math.max(base.index(), stored.mark().index() + 1);
+        while (first + entries.size() <= stored.lastIndex()) {
+            entries.addAll(stored.read(first + entries.size(), PAGE_BYTES));
+        }
+        // Entries of an earlier term belong to a log that a snapshot has replaced.
+        boolean isReplaced = !entries.isEmpty() && entries.getFirst().term() < base.last().term();
+        return write(LogTail.after(base, isReplaced ? List.of() : entries), state,
+                node.host.failedGroups.data().closing()).summary(node.status().commit());
+    }
+
+    private LogTail write(LogTail logged, StateWriter state, BooleanSupplier isCancelled)
+            throws IOException {
+        HostSettings settings = node.host.settings;
+        LogTail tail = logged.skipping(node.group.config(), node.group.skipped()::standIn);
+        new ExportFile(settings.disk(), file).write(
+                new ExportFile.Head(settings.clusterId(), node.group.id(), tail), state,
+                isCancelled);
+        return tail;
+    }
+
     private IllegalStateException refusal(Object why) {
-        return new IllegalStateException("member " + Long.toHexString(group.memberId())
-                + " cannot export group " + group.id() + ": " + why);
+        return new IllegalStateException("member " + Long.toHexString(node.group.memberId())
+                + " cannot export group " + node.group.id() + ": " + why);
     }
 }

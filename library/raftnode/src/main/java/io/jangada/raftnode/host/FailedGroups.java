@@ -1,16 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.loops.GuardedFuture;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** Works on the data of groups that a failure has stopped, and that the application has not touched since. Thread-safe; never blocks. */
 record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
-    CompletableFuture<GroupExport> export(RunningNode<?> node, ExportFile file) {
-        return atRest(node, new FailedExport(host, node, file, data.closing())::write);
-    }
 
     /** Runs {@code change} in the background, once a stopped {@code node} has ended its last task. It stays in the registry. */
     <T> CompletableFuture<T> atRest(RunningNode<?> node, LifeCycle.Change<T> change) {

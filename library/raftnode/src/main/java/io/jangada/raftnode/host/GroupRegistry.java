@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import java.util.Collection;
@@ -36,17 +37,26 @@ final class GroupRegistry {
     /** Whether the group has started, and has not stopped since. */
     boolean runs(long group) {
         RunningNode<?> node = groups.get(group);
-        return node != null && !node.loop().isStopped();
+        return node != null && !node.group().isStopped();
     }
 
     Collection<RunningNode<?>> all() {
         return groups.values();
     }
 
+    void postToAll(GroupEvent event) {
+        groups.values().forEach(node -> node.loop.post(event));
+    }
+
+    /** Gives all groups {@code event} at once, without a task for each. Node loop. */
+    void handleInAll(GroupEvent event) {
+        groups.values().forEach(node -> node.loop.handle(event));
+    }
+
     /** For a {@link LeaderDrain}. */
     List<Supplier<CompletableFuture<Void>>> handOvers() {
         return groups.values().stream()
-                .<Supplier<CompletableFuture<Void>>>map(node -> node.leadership().handOver()::begin)
+                .<Supplier<CompletableFuture<Void>>>map(node -> node::stepDown)
                 .toList();
     }
 

@@ -171,7 +171,7 @@ public final class LifeCycle {
     private Runnable lossCheck(long group, @Nullable StateWriter state) {
         if (state != null) {
             for (RunningNode<?> parent : groups.all()) {
-                if (parent.isApplyingOnThisThread()) {
+                if (parent.applier.isApplyingOnThisThread()) {
                     return () -> host.lossScope.split(parent.group().id(), group);
                 }
             }
@@ -388,7 +388,7 @@ public final class LifeCycle {
         if (stopped != null) {
             awaitRest(group);
             stopped.peers().flush();
-            host.ledger.keepPromises(stopped.voting());
+            host.ledger.keepPromises(stopped.recovery());
             unsettled.add(group);
             groups.remove(group);
             host.introductions.changed(group);

@@ -11,10 +11,10 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.generations.ValidGenerations;
-import io.jangada.raftnode.gossip.GossipGroup;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.PeerRecovery;
 import io.jangada.raftnode.gossip.PeerRemovals;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.leadership.LeaderBalancer;
 import io.jangada.raftnode.leadership.LeaderDrain;
@@ -42,6 +42,7 @@ import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.LogMemory;
 import io.jangada.raftnode.storage.SlowDisk;
@@ -101,7 +102,7 @@ public final class OpenHost {
     final SlabPool slabs = new SlabPool(SLAB_BYTES_MAX);
     final LogMemory logMemory;
     final SnapshotDirectory snapshots;
-    final SnapshotSlots snapshotSlots;
+    final Snapshots.Shared sharedSnapshots;
     final Peers peers;
     final StoredMembers storedMembers;
     final FormerGroups formerGroups;
@@ -153,7 +154,8 @@ public final class OpenHost {
                 from.applyThreads());
         logMemory = new LogMemory(LOGS_BYTES_MAX, groups::count);
         snapshots = new SnapshotDirectory(store, from.disk(), from.clusterId(), fileWork);
-        snapshotSlots = new SnapshotSlots(nodeLoop, clock);
+        sharedSnapshots = new Snapshots.Shared(snapshots, new SnapshotSlots(nodeLoop, clock),
+                network, nodeLoop, from.loops().background());
 
         var book = new AddressBook(memberId, network,
                 AddressFile.ofHost(from.disk(), from.peersDirectory()), fileWork);
@@ -167,16 +169,17 @@ public final class OpenHost {
         unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,
                 groups::runs);
 
-        Groups<VotingGroup> voting = groups.view(RunningNode::voting);
-        Groups<GossipGroup> gossip = groups.view(RunningNode::gossip);
+        Groups<VotingGroup> voting = groups.view(RunningNode::recovery);
         ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
         recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock);
-        introductions = new Introductions(peers, gossip, recovery,
-                new PeerRemovals(peers, gossip, formerGroups, ledger, heartbeats), nodeLoop, clock,
+        introductions = new Introductions(peers, voting, recovery,
+                new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
+                        groups.view(RunningNode::reads), nodeLoop),
+                nodeLoop, clock,
                 from.version(), this::fail);
-        balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership().next()),
+        balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership.next()),
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
@@ -249,7 +252,7 @@ public final class OpenHost {
         if (node == null) {
             throw new IllegalArgumentException("group " + group + " is not started");
         }
-        return node.versions().lowest();
+        return node.proposals.lowestVersion();
     }
 
     public int version(long member) {
@@ -293,7 +296,7 @@ public final class OpenHost {
         return peers.book();
     }
 
-    /** Records the first task of a group. Node loop. */
+    /** Records the start of a group. Node loop. */
     void groupBegins() {
         if (groups.count() > 1) {
             heartbeats.turnOn();
@@ -303,16 +306,15 @@ public final class OpenHost {
 
     private void rowChanged(long peer, long group) {
         RunningNode<?> node = groups.get(group);
-        if (node == null || node.loop().isStopped()) {
+        if (node == null || node.group().isStopped()) {
             unknownGroups.rowChanged(peer, group);
-        } else {
-            node.sleep().rowChanged(peer);
+        } else if (!node.sleep.isFellowFollower(peer)) {
+            node.loop.handle(new GroupEvent.RowChanged(peer));
         }
     }
 
     private void diskSlow(long forceNanos) {
-        groups.all().forEach(node -> node.loop().executeAsleep(
-                () -> node.observers().tell(one -> one.diskSlow(Duration.ofNanos(forceNanos)))));
+        groups.postToAll(new GroupEvent.DiskSlow(Duration.ofNanos(forceNanos)));
     }
 
     /** Stops all groups after an unexpected failure. The data stays. */
@@ -321,7 +323,7 @@ public final class OpenHost {
             return;
         }
         LOGGER.log(Level.ERROR, "a loop failed, the member stops", cause);
-        groups.all().forEach(group -> group.loop().fail(cause));
+        groups.postToAll(new GroupEvent.Stop(cause));
     }
 
     public CompletableFuture<Void> closeAsync() {

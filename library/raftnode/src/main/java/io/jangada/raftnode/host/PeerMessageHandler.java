@@ -10,6 +10,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Roster;
 import io.jangada.raftnode.generations.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -28,7 +29,7 @@ final class PeerMessageHandler implements NetworkListener {
     PeerMessageHandler(OpenHost host) {
         this.host = host;
         removals = new RemovalNotices(host.peers, host.nodeLoop,
-                host.groups.view(RunningNode::voting));
+                host.groups.view(RunningNode::recovery));
         recoveries = new RecoveryNotices(host.generations, host.peers,
                 host.memberFile.saved().run());
     }
@@ -40,12 +41,12 @@ final class PeerMessageHandler implements NetworkListener {
             host.unknownGroups.heard(group, sent.from());
             return false;
         }
-        Message message = node.voting().fence().incoming(sent);
+        Message message = node.recovery().fence().incoming(sent);
         if (message == null) {
             recoveries.tell(Set.of(group), notice -> host.peers.send(sent.from(), notice));
             return false;
         }
-        return !host.recovery.admits(node.voting(), message) || node.inbox().receive(message);
+        return !host.recovery.admits(node.recovery(), message) || node.gate().receive(message);
     }
 
     @Override
@@ -68,9 +69,9 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
             case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
-                group(refusal.group()).ifPresent(node -> node.inbox().refused(refusal));
+                post(refusal.group(), new GroupEvent.ForwardRefused(refusal));
             case PeerMessage.Removed removal -> group(removal.group())
-                    .ifPresent(node -> RemovalNotices.receive(node.voting(), from, removal));
+                    .ifPresent(node -> RemovalNotices.receive(node.recovery(), from, removal));
             case PeerMessage.LeaderOffer offer ->
                 host.nodeLoop.execute(() -> host.balancer.receive(from, offer, reply));
             case PeerMessage.LeaderAnswer answer ->
@@ -79,7 +80,7 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.Answer answer -> host.questions.receive(from, answer);
             case PeerMessage.ChecksumWanted asked -> {
                 CompletableFuture<?> unusedEnd = group(asked.group()).map(
-                        node -> node.comparisons().answer(asked.index(), asked.programVersion()))
+                        node -> node.comparisons.answer(asked.index(), asked.programVersion()))
                         .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
             }
@@ -100,18 +101,20 @@ final class PeerMessageHandler implements NetworkListener {
         host.introductions.receive(from, now, reply);
         if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
                 || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {
-            host.nodeLoop.execute(() -> host.groups.all().forEach(node -> node.loop().wake()));
+            host.nodeLoop.execute(() -> host.groups.handleInAll(new GroupEvent.PeerChanged()));
         }
     }
 
     @Override
     public void unreachable(long group, long peer) {
-        group(group).ifPresent(node -> node.inbox().unreachable(peer));
+        post(group, new GroupEvent.Unreachable(peer));
     }
 
     @Override
     public void dropped(long group, Message message) {
-        group(group).ifPresent(node -> node.inbox().notSent(message));
+        if (message instanceof Message.Propose unsent) {
+            post(group, new GroupEvent.ForwardNotSent(unsent));
+        }
     }
 
     @Override
@@ -121,8 +124,10 @@ final class PeerMessageHandler implements NetworkListener {
 
     @Override
     public void gone(long peer) {
-        host.nodeLoop.execute(() -> host.heartbeats.gone(peer));
-        host.groups.all().forEach(node -> node.inbox().gone(peer));
+        host.nodeLoop.execute(() -> { // The cores run after this task, and so see the peer's rows gone.
+            host.groups.handleInAll(new GroupEvent.PeerGone(peer));
+            host.heartbeats.gone(peer);
+        });
     }
 
     @Override
@@ -142,7 +147,11 @@ final class PeerMessageHandler implements NetworkListener {
     public Optional<SnapshotSink> openSnapshot(long group, long from, SnapshotOffer offer)
             throws IOException {
         Optional<RunningNode<?>> node = group(group);
-        return node.isEmpty() ? Optional.empty() : node.get().inbox().openSnapshot(from, offer);
+        return node.isEmpty() ? Optional.empty() : node.get().gate().openSnapshot(from, offer);
+    }
+
+    private void post(long group, GroupEvent event) {
+        group(group).ifPresent(node -> node.loop.post(event));
     }
 
     private Optional<RunningNode<?>> group(long id) {

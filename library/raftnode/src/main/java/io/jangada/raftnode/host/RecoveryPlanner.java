@@ -11,7 +11,6 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -91,19 +90,17 @@ public final class RecoveryPlanner {
     private final RunningNode<?> node;
     private final OpenHost host;
     private final Group group;
-    private final PeerHealth health;
     private final CompletableFuture<Plan> result = new GuardedFuture<>();
 
-    RecoveryPlanner(RunningNode<?> node, PeerHealth health) {
+    RecoveryPlanner(RunningNode<?> node) {
         this.node = node;
-        this.health = health;
         host = node.host();
         group = node.group();
     }
 
     /** The answer of a peer's {@code node} to {@link PeerMessage.LogEndWanted}. */
     static Bytes logEnd(RunningNode<?> node) {
-        return node.loop().isStopped() && (!node.isFenced() || node.group().status().isRemoved())
+        return node.group().isStopped() && (!node.isFenced() || node.group().status().isRemoved())
                 ? Bytes.EMPTY
                 : new FieldWriter().entryId(node.status().last()).toBytes();
     }
@@ -128,7 +125,7 @@ public final class RecoveryPlanner {
             if (read instanceof ReadResult.Ready) {
                 refuse("the group has a leader with a majority: remove or replace its lost members instead");
             } else if (!result.isDone()) {
-                node.loop().executeAlways(this::askPeers);
+                host.nodeLoop.execute(this::askPeers);
             }
         });
     }
@@ -163,7 +160,7 @@ public final class RecoveryPlanner {
     }
 
     private void decide(Survey survey) {
-        if (node.loop().isStopped()) {
+        if (node.group().isStopped()) {
             failWith(host.failedGroups.atRest(node, () -> {
                 decideAtRest(survey);
                 return true;
@@ -173,7 +170,7 @@ public final class RecoveryPlanner {
         RaftStatus own = node.status();
         boolean hasMajority = group.status().isMajority(voter -> voter == own.memberId()
                 ? own.votes()
-                : survey.ends().containsKey(voter) && health.counts(voter));
+                : survey.ends().containsKey(voter) && group.health().counts(voter));
         if (maybeRefuseOwn(own)) {
             return;
         }
@@ -260,7 +257,7 @@ public final class RecoveryPlanner {
             throws CompactedException, UnavailableException {
         NavigableMap<Long, Long> terms = new TreeMap<>();
         for (long index = own.commit() + 1; index <= own.last().index(); index++) {
-            addTerm(terms, new EntryId(node.voting().storage().term(index), index));
+            addTerm(terms, new EntryId(node.storage.term(index), index));
         }
         return terms;
     }

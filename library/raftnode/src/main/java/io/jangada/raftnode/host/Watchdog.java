@@ -2,10 +2,10 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.checks.ApplyCheck;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.group.ApplyHealth;
 import io.jangada.raftnode.group.ApplyState;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.ApplyWaits;
@@ -47,16 +47,15 @@ record Watchdog(EventLoop nodeLoop, ProgressMeter disk, ApplyPool apply, Peers p
         Set<Long> stalled = new HashSet<>();
         List<Supplier<CompletableFuture<Void>>> handOvers = new ArrayList<>();
         for (RunningNode<?> node : groups.all()) {
-            ApplyWaits.Wait wait = waits.of(node.applyLoop());
-            new ApplyCheck(node.group(), node.loop(), node.snapshots()).run(wait,
-                    groups.count() > 1);
+            ApplyWaits.Wait wait = waits.of(node.applyLoop);
+            node.loop.handle(new GroupEvent.ApplyChecked(wait, groups.count() > 1));
             ApplyState state = node.group().status().apply();
             if (!state.works()) {
                 stalled.add(node.group().id());
             }
             if (isHandOverDue(diskChecks)
                     || (state.mustNotLead() && isHandOverDue(wait.checks()))) {
-                handOvers.add(node.leadership().handOver()::begin);
+                handOvers.add(node::stepDown);
             }
         }
         boolean areAllBlocked = waits.poolChecks() >= ApplyHealth.STALL_CHECKS;

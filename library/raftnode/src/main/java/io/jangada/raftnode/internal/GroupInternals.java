@@ -6,6 +6,7 @@ import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.recovery.VotingRight;
@@ -60,12 +61,14 @@ public final class GroupInternals {
 
     /** Names the commands that a lazy member may apply late, if another member has proposed them: see {@link Laziness}. */
     public void mayApplyLate(Predicate<Bytes> command) {
-        node.gossip().laziness().mayWait(command);
+        node.group().laziness().mayWait(command);
     }
 
     /** Says whether nobody reads this member's state. The member is not lazy at first. One thread at a time. */
     public void lazy(boolean now) {
-        node.gossip().laziness().lazy(now);
+        if (node.group().laziness().lazy(now)) {
+            node.inbox().post(new GroupEvent.LazinessChanged());
+        }
     }
 
     /**
@@ -73,17 +76,17 @@ public final class GroupInternals {
      * proposals and linearizable reads, so the caller must limit it. A leader still hands over if one call takes too long.
      */
     public void throttled(boolean now) {
-        node.loop().throttled(now);
+        node.group().throttled(now);
     }
 
     /** See {@link #throttled}. */
     public boolean isThrottled() {
-        return node.loop().isThrottled();
+        return node.group().isThrottled();
     }
 
     /** Lets {@code listener} follow the log until the group stops. */
     public void addLogListener(LogListener listener) {
-        node.addLogListener(listener);
+        node.inbox().post(new GroupEvent.AddLogListener(listener));
     }
 
     /**
@@ -104,12 +107,12 @@ public final class GroupInternals {
      * result is false if this member still leads, and no other member could.
      */
     public CompletableFuture<Boolean> handOver() {
-        return node.leadership().handOver().request();
+        return node.call(GroupEvent.StepDown::new);
     }
 
     /** The stable log. It belongs to the node loop. */
     public Storage storage() {
-        return node.voting().storage();
+        return node.recovery().storage();
     }
 
     /**
@@ -137,27 +140,27 @@ public final class GroupInternals {
 
     /** Whether this member is lazy: see {@link #lazy}. */
     public boolean isLazy() {
-        return node.gossip().laziness().isLazy();
+        return node.group().laziness().isLazy();
     }
 
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
-        return node.voting().votingRight().state() == VotingRight.State.LOST_DATA;
+        return node.recovery().votingRight().state() == VotingRight.State.LOST_DATA;
     }
 
     /** Whether {@code peer} has told this run what it knows of this member's promises. Call it on the node loop. */
     public boolean hasAnswerOf(long peer) {
-        return node.voting().votingRight().hasAnswerOf(peer);
+        return node.recovery().votingRight().hasAnswerOf(peer);
     }
 
     /** Whether this member began the group anew and alone, although the group has other members. */
     public boolean isLeftBehind() {
-        return node.voting().votingRight().state() == VotingRight.State.LEFT_BEHIND;
+        return node.recovery().votingRight().state() == VotingRight.State.LEFT_BEHIND;
     }
 
     /** Whether too many voters have lost data for an election. */
     public boolean isUnelectable() {
-        return node.voting().rejoin().isStuck();
+        return node.group().status().isUnelectable();
     }
 
     /**

@@ -49,11 +49,11 @@ public final class RemoteSessions<R> {
 
     /** Whether the group has stopped, and the application has started it again or given it up. */
     public boolean isReplaced() {
-        return node.loop().isStopped() && node.host().node(group()).filter(node::equals).isEmpty();
+        return node.group().isStopped() && node.host().node(group()).filter(node::equals).isEmpty();
     }
 
     public CompletableFuture<ProposalResult<R>> open() {
-        return node.commands().open(nowMillis());
+        return node.sessions().open(nowMillis());
     }
 
     /** The command for one attempt of a call: see {@link SessionCommand.Call}. */
@@ -63,11 +63,11 @@ public final class RemoteSessions<R> {
 
     /** The greatest size of a {@link #call}. */
     public int callBytesMax() {
-        return node.commands().commandBytesMax();
+        return node.sessions().commandBytesMax();
     }
 
     public CompletableFuture<ProposalResult<R>> propose(Bytes call, int version) {
-        return node.commands().proposeInSession(call, version);
+        return node.sessions().propose(call, version);
     }
 
     /** This member's time of day. */

@@ -1,9 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raft.node.Node;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
@@ -44,26 +42,6 @@ public final class FirstElection {
 
         /** Advances the core's clock by a tick. */
         void tick();
-
-        /** Returns the core of {@code node}. */
-        static Core of(Node node) {
-            return new Core() {
-                @Override
-                public void campaign() {
-                    node.campaign();
-                }
-
-                @Override
-                public boolean follows() {
-                    return node.status().softState().role() == RoleName.FOLLOWER;
-                }
-
-                @Override
-                public void tick() {
-                    node.tick();
-                }
-            };
-        }
     }
 
     private final Core core;

@@ -1,65 +1,46 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raft.node.Node;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.group.GroupEffect;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the leadership to the {@link NextLeader}. A hand-over ends when another member leads, as soon as none could, or after two election
- * timeouts. So members that stop together do not wait for each other. Belongs to the node loop, except {@link #request}.
+ * timeouts. So members that stop together do not wait for each other. Belongs to the node loop.
  */
-public final class HandOver implements GroupPart {
+public final class HandOver {
     private static final Logger LOGGER = System.getLogger(HandOver.class.getName());
 
     private final Group group;
-    private final GroupLoop loop;
-    private final Node node;
+    private final Consumer<GroupEffect> effects;
     private final NextLeader next;
     private @Nullable CompletableFuture<Void> open;
     private long target;
     private long deadlineTick;
 
-    public HandOver(Group group, GroupLoop loop, Node node, NextLeader next) {
+    HandOver(Group group, Consumer<GroupEffect> effects, NextLeader next) {
         this.group = group;
-        this.loop = loop;
-        this.node = node;
+        this.effects = effects;
         this.next = next;
     }
 
-    /** Begins a hand-over, unless one is in progress, and returns its end. If there is nothing to do, the group sleeps on. */
-    public CompletableFuture<Void> begin() {
-        if (open == null && !loop.isStopped() && group.leads() && next.hasCandidate()) {
+    /** Begins a hand-over, unless one is in progress. At its end, {@code result} is false if this member leads and no other member could. */
+    public void request(CompletableFuture<Boolean> result) {
+        if (open == null && !group.isStopped() && group.leads() && next.hasCandidate()) {
             begin(next.choose());
         }
-        return open == null ? CompletableFuture.completedFuture(null) : open.copy();
+        CompletableFuture<Void> end = open == null ? CompletableFuture.completedFuture(null) : open;
+        CompletableFuture<?> unusedEnd = end
+                .thenRun(() -> result.complete(!group.leads() || next.hasCandidate()));
     }
 
-    /** Like {@link #begin()}, for any thread. The result is false if this member still leads, and no other member could. */
-    public CompletableFuture<Boolean> request() {
-        CompletableFuture<Boolean> result = new GuardedFuture<>();
-        loop.executeAlways(() -> {
-            CompletableFuture<?> unusedEnd = begin()
-                    .thenRun(() -> result.complete(!group.leads() || next.hasCandidate()));
-        });
-        if (loop.isStopped()) { // The node loop may have closed.
-            result.complete(true);
-        }
-        return result;
-    }
-
-    /** Like {@link #begin()}, for a leader whose disk is full, or whose state machine hangs or {@code lags}. */
-    public void giveUp(boolean lags) {
-        if (!lags) {
-            CompletableFuture<?> unusedEnd = begin();
-            return;
-        }
+    /** Begins a hand-over for a leader whose state machine lags. */
+    public void giveWayToQuicker() {
         long quicker = open == null ? next.chooseQuicker() : 0;
         if (quicker != 0) {
             LOGGER.log(group.level(Level.WARNING, "the leader hands over"),
@@ -71,49 +52,36 @@ public final class HandOver implements GroupPart {
 
     private void begin(long to) {
         open = new CompletableFuture<>();
-        deadlineTick = loop.now() + 2L * group.config().electionTimeoutTicks();
-        loop.wake();
+        deadlineTick = group.now() + 2L * group.config().electionTimeoutTicks();
         transferTo(to);
     }
 
     private void transferTo(long to) {
         target = to;
-        if (to != 0) {
-            node.transferLeader(to, ignored -> {}); // The next leader or the deadline shows the result.
+        if (to != 0) { // The next leader or the deadline shows the result.
+            effects.accept(new GroupEffect.TransferLeader(to, new CompletableFuture<>()));
         }
     }
 
-    private void advance() {
+    void advance() {
         if (open == null) {
             return;
         }
         boolean isPossible = group.leads()
                 ? next.hasCandidate()
                 : group.status().leader() == 0 && next.canLead(target);
-        if (!isPossible || loop.now() >= deadlineTick) {
+        if (!isPossible || group.now() >= deadlineTick) {
             stop();
         } else if (!next.canLead(target)) {
             transferTo(next.choose());
         }
     }
 
-    @Override
-    public void tick(long nowTick) {
-        advance();
-    }
-
-    @Override
-    public void leaderChanged(long leader) {
-        advance();
-    }
-
-    @Override
-    public boolean isIdle() {
+    boolean isIdle() {
         return open == null;
     }
 
-    @Override
-    public void stop() {
+    void stop() {
         CompletableFuture<Void> ended = open;
         open = null;
         if (ended != null) {

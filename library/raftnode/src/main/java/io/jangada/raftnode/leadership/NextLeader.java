@@ -3,15 +3,15 @@ package io.jangada.raftnode.leadership;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.raft.RawNode;
 import io.jangada.raft.Status;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.group.CoreView;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.GroupStatus;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.peers.PeerHealth;
 import java.time.Duration;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No question wakes the group. Belongs to the node loop.
  */
-public final class NextLeader implements GroupPart {
+public final class NextLeader {
     /**
      * How long a former leader declines offers of the group, unless it gave the group away by an offer. It had a reason to stop leading: a
      * bad link, a full disk, its coming removal, or a call of the application.
@@ -44,28 +44,25 @@ public final class NextLeader implements GroupPart {
     private static final long REST_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Group group;
-    private final GroupLoop loop;
-    private final RawNode core;
+    private final Inbox inbox;
+    private final CoreView core;
     private final PeerHealth health;
-    private final Transfers transfers;
     /** The commit index, sampled three times in an election timeout. A transfer has a whole one. */
     private long sampledCommit;
     /** The sample before that. */
     private long caughtUpIndex;
     private boolean hasLed;
-    private boolean isGivingAway;
+    /** The last transfer that followed an offer. */
+    private @Nullable CompletableFuture<TransferResult> givenAway;
     private long restEndNanos;
     private @Nullable Map<Long, Integer> disputedPriorities;
 
-    /** @param core is only read */
-    public NextLeader(Group group, GroupLoop loop, RawNode core, PeerHealth health,
-            Transfers transfers) {
+    NextLeader(Group group, Inbox inbox) {
         this.group = group;
-        this.loop = loop;
-        this.core = core;
-        this.health = health;
-        this.transfers = transfers;
-        restEndNanos = loop.nanos();
+        this.inbox = inbox;
+        core = group.core();
+        health = group.health();
+        restEndNanos = group.nanos();
     }
 
     /**
@@ -136,7 +133,7 @@ public final class NextLeader implements GroupPart {
     /** Whether this member could take over from {@code leader}, and serve at once. */
     boolean canSucceed(long leader) {
         GroupStatus own = group.status();
-        return own.leader() == leader && !own.isStopped() && loop.nanos() - restEndNanos >= 0
+        return own.leader() == leader && !own.isStopped() && group.nanos() - restEndNanos >= 0
                 && own.votes() && !own.isOwnDiskFull()
                 && own.keepsUp() && canLead(group.memberId()) && own.isMajority(health::counts);
     }
@@ -168,9 +165,10 @@ public final class NextLeader implements GroupPart {
 
     /** Transfers the leadership to a peer that has accepted an offer. */
     CompletableFuture<TransferResult> giveTo(long peer) {
-        isGivingAway = true;
-        return transfers.request(peer).whenCompleteAsync((result, failure) -> isGivingAway = false,
-                loop::executeAlways);
+        var call = new GroupEvent.TransferLeadership(peer, new CompletableFuture<>());
+        givenAway = call.result();
+        inbox.post(call);
+        return call.result();
     }
 
     /** Records that the leader has other priorities. Returns true only once for this member's current priorities. */
@@ -188,18 +186,16 @@ public final class NextLeader implements GroupPart {
         return core.basicStatus().hardState().commit();
     }
 
-    @Override
-    public void tick(long nowTick) {
+    void tick(long nowTick) {
         if (nowTick % Math.max(1, group.config().electionTimeoutTicks() / 3) == 0) {
             caughtUpIndex = sampledCommit;
             sampledCommit = commit();
         }
     }
 
-    @Override
-    public void leaderChanged(long leader) {
-        if (hasLed && !isGivingAway) {
-            restEndNanos = loop.nanos() + REST_NANOS;
+    void leaderChanged() {
+        if (hasLed && (givenAway == null || givenAway.isDone())) {
+            restEndNanos = group.nanos() + REST_NANOS;
         }
         hasLed = group.leads();
     }

@@ -2,32 +2,26 @@
 package io.jangada.raftnode.log;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.node.Node;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
-import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotMark;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * Removes the entries that a durable state covers, unless a member {@linkplain CatchUps needs them} and the disk has room for them. Belongs
  * to the node loop.
  */
-final class Compaction {
+public final class Compaction {
     private final Group group;
-    private final GroupLoop loop;
+    private final Consumer<GroupEffect> effects;
     private final GroupStorage storage;
-    private final Snapshots snapshots;
     private final long diskBytesMax;
     private final CatchUps catchUps;
-    private final Node node;
     private final Consumer<SnapshotMark> cut;
     /** The last durable state. */
     private AppliedState durable = AppliedState.NONE;
@@ -41,43 +35,42 @@ final class Compaction {
     private long appliedBytes;
 
     /** @param cut lets the log begin after a mark */
-    Compaction(Group group, GroupLoop loop, GroupStorage storage, Snapshots snapshots,
-            long diskBytesMax, CatchUps catchUps, Node node, Consumer<SnapshotMark> cut) {
+    Compaction(Group group, Consumer<GroupEffect> effects, GroupStorage storage,
+            long diskBytesMax, CatchUps catchUps, Consumer<SnapshotMark> cut) {
         this.group = group;
-        this.loop = loop;
+        this.effects = effects;
         this.storage = storage;
-        this.snapshots = snapshots;
         this.diskBytesMax = diskBytesMax;
         this.catchUps = catchUps;
-        this.node = node;
         this.cut = cut;
     }
 
-    CatchUps catchUps() {
-        return catchUps;
+    /** Records that {@code peer} gets the snapshot at {@code index}, and then needs the entries after it. */
+    public void sending(long peer, long index) {
+        catchUps.sending(peer, index);
     }
 
     /**
      * Records that another {@code bytes} of entries are applied. Returns whether a snapshot is due.
      */
-    boolean applied(long bytes) {
+    boolean applied(long bytes, long stateBytes) {
         appliedBytes += bytes;
-        return appliedBytes > storage.bytesMax() && appliedBytes > snapshotWorthBytes();
+        return appliedBytes > storage.bytesMax() && appliedBytes > snapshotWorthBytes(stateBytes);
     }
 
     /*
      * A snapshot should free a quarter of what it writes, or a large state keeps the disk busy (Raft thesis 5.1.3 weighs the same). Most of
      * the log's room stays for members that lag.
      */
-    private long snapshotWorthBytes() {
+    private long snapshotWorthBytes(long stateBytes) {
         long roomBytes = storage.share().partOf(diskBytesMax);
-        return Math.min(snapshots.stateBytes(), roomBytes) / 4;
+        return Math.min(stateBytes, roomBytes) / 4;
     }
 
     /** Records that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
-    void durable(AppliedState at, Map<Long, Progress> progress) {
+    void durable(AppliedState at, long made) {
         long bytesMax = storage.bytesMax();
-        long toMax = Math.min(at.index(), node.status().applied());
+        long toMax = Math.min(at.index(), group.core().basicStatus().applied());
         durable = at;
         wanted = Math.min(toMax, Math.max(forced, Math.max(toMax - group.config().catchUpEntries(),
                 storage.indexBefore(bytesMax / 2))));
@@ -85,43 +78,47 @@ final class Compaction {
         appliedBytes = wanted == toMax
                 ? 0
                 : Math.min(storage.bytes(), bytesMax - bytesMax / 8);
-        compact(progress);
+        compact(made);
     }
 
     /**
      * Removes the entries up to {@code index} as soon as possible. Members that need them will get a snapshot. This member makes one only
      * if its last one does not cover them.
      */
-    void force(long index) {
-        long applied = node.status().applied();
+    public void force(long index) {
+        long applied = group.core().basicStatus().applied();
         forced = Math.max(forced, index);
         wanted = Math.max(wanted, Math.min(forced, Math.min(durable.index(), applied)));
-        compact();
+        maybeCompact();
         // A state does not cover the empty entries at the end of the log, and another snapshot would not either.
         if (Math.min(index, applied) > Math.max(wanted, storage.firstIndex() - 1)
-                && applied > triedIndex && snapshots.makeDurable()) {
-            triedIndex = applied;
+                && applied > triedIndex) {
+            effects.accept(new GroupEffect.MakeStateDurable());
         }
+    }
+
+    /** Records that the snapshot for which {@link #force} has asked has begun. */
+    public void snapshotBegun() {
+        triedIndex = group.core().basicStatus().applied();
     }
 
     /** Records that a snapshot has failed, so that another one may help. */
-    void notWritten() {
+    public void notWritten() {
         triedIndex = 0;
     }
 
-    /** Removes the entries that lagging members no longer need. */
-    void compact() {
+    /** Asks for a {@link #compact}, if the log keeps entries for lagging members. */
+    void maybeCompact() {
         if (wanted >= storage.firstIndex()) {
-            CompletableFuture<?> unusedEnd = node.fullStatus()
-                    .thenAccept(core -> loop.execute(() -> compact(core.progress())));
+            effects.accept(new GroupEffect.AfterCore(new GroupEvent.CompactionDue()));
         }
     }
 
-    private void compact(Map<Long, Progress> progress) {
+    /** Removes what no member needs. Unless {@code made} is 0, a member will get the snapshot at that index, and need the entries after it. */
+    public void compact(long made) {
         long from = storage.firstIndex() - 1;
         long least = group.status().isOwnDiskFull() ? Math.max(forced, wanted) : forced;
-        long to = catchUps.cutMax(from, wanted, least, progress);
-        long made = snapshots.madeIndex();
+        long to = catchUps.cutMax(from, wanted, least, group.core().status().progress());
         if (made > 0 && made >= Math.max(from, least)) {
             to = Math.min(to, made);
         }

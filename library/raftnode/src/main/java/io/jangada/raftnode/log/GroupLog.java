@@ -1,27 +1,27 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.StorageAppend;
+import io.jangada.raft.StorageApply;
+import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Node;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.apply.EntryApplier;
+import io.jangada.raftnode.group.AppliedIndex;
 import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEffect;
 import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupLoop;
 import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.Observers;
-import io.jangada.raftnode.protocol.internal.MemberAddresses;
-import io.jangada.raftnode.snapshots.ReceivedSnapshot;
-import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.storage.WalClient;
 import io.jangada.raftnode.storage.WalWriter;
@@ -29,37 +29,42 @@ import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotMark;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a group. It connects the core, the log writer and the snapshots. Durable entries go
- * into the storage, and the core learns of them, both in the order in which the core submitted
- * them. {@link Compaction} decides which old entries it removes. Belongs to the node
- * loop, except {@link #firstIndex} and the methods of {@link WalClient} and
- * {@link Snapshots.Owner}.
+ * The log of a group, between the core and the log writer. Durable entries go into the storage, and the core learns of them, both in the order
+ * in which the core submitted them. {@link Compaction} decides which old entries it removes. Belongs to the node loop, except the methods of
+ * {@link WalClient}, which only post events.
  */
-public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
+public final class GroupLog implements GroupPart, WalClient {
     private static final Logger LOGGER = System.getLogger(GroupLog.class.getName());
     /** If so many appends are open, further responses are dropped. */
     public static final int OPEN_MAX = 1_000;
+    /** About the memory that an entry takes beyond its encoded size. */
+    private static final long ENTRY_BYTES = 16;
+    /** A group that has not used its log for this long frees its memory. The only group of a host keeps it. */
+    private static final long TRIM_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
-    private final GroupLoop loop;
-    private final Observers observers;
+    private final Inbox inbox;
+    private final Consumer<GroupEffect> effects;
     private final GroupStorage storage;
-    private final Snapshots snapshots;
     private final WalWriter writer;
     private final Timeline timeline;
-    private final Node node;
-    private final EntryApplier<?> applier;
-    private final Consumer<Message> responses;
+    private final AppliedIndex applier;
     private final Compaction compaction;
-    private final QuietTimer quietTimer;
+    private final PageReader pages;
+    private final ReplayGuard replays;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
-    private boolean restoring;
+    /** The append whose snapshot the state machine is restoring. */
+    private @Nullable StorageAppend restoring;
+    private boolean isTrimScheduled;
+    private long useCount;
     /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupRecovery} has left out. */
     private boolean keepsUnusedLog;
     /** The number of submitted appends that are not done. */
@@ -68,34 +73,35 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     private long snapshotIndex;
     /** The index up to which the state machine's state is durable. */
     private long durableStateIndex;
-    /** Written by the node loop, read by any thread. */
-    private volatile long firstIndex;
 
-    /** @param responses sends the messages that have waited for the disk */
-    public GroupLog(Group group, GroupLoop loop, Observers observers, GroupStorage storage,
-            Snapshots snapshots, WalWriter writer, Timeline timeline, CatchUps catchUps, Node node,
-            EntryApplier<?> applier, Consumer<Message> responses) {
-        this.responses = responses;
+    /** @param limitedToIndex see {@link ReplayGuard} */
+    public GroupLog(Group group, Inbox inbox, Consumer<GroupEffect> effects, GroupStorage storage,
+            WalWriter writer, AppliedIndex applier, Timeline timeline,
+            LongSupplier limitedToIndex) {
         this.group = group;
-        this.loop = loop;
-        this.observers = observers;
+        this.inbox = inbox;
+        this.effects = effects;
         this.storage = storage;
-        this.snapshots = snapshots;
         this.writer = writer;
         this.timeline = timeline;
-        this.node = node;
         this.applier = applier;
-        compaction = new Compaction(group, loop, storage, snapshots, writer.closedBytesMax(),
-                catchUps, node, this::cut);
-        storage.pages().readWith(new PageReader(group, loop, storage, writer.stored(group.id()),
-                node, compaction::force)::read);
-        storage.flow().wakeWith(node::entriesLoaded);
-        // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
-        quietTimer = new QuietTimer(loop, storage, compaction::compact, this::trim);
+        compaction = new Compaction(group, effects, storage, writer.closedBytesMax(),
+                new CatchUps(group.config(), group::nanos, group.health()::isReachable), this::cut);
+        pages = new PageReader(group, inbox, storage, writer.stored(group.id()), compaction);
+        replays = new ReplayGuard(group, compaction, limitedToIndex);
+        storage.pages().readWith(pages::read);
         storage.appliedTo(applier.index());
         durableStateIndex = applier.index();
         keepsUnusedLog = writer.stored(group.id()).mark().index() > storage.lastIndex();
-        moveFirstIndex();
+        group.logBeginsAt(storage.firstIndex());
+    }
+
+    public Compaction compaction() {
+        return compaction;
+    }
+
+    public PageReader pages() {
+        return pages;
     }
 
     /** Whether the log is above its limit on the disk, and memory lacks entries that wait for the state machine. */
@@ -106,16 +112,16 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
     @Override
     public void tick(long nowTick) {
         storage.share().join();
-        quietTimer.set();
+        scheduleTrim();
         if (nowTick % group.config().electionTimeoutTicks() == 0) {
-            compaction.compact();
+            compaction.maybeCompact();
         }
+        replays.tick(nowTick);
     }
 
     @Override
     public void stop() {
         storage.release();
-        snapshots.stop();
     }
 
     /**
@@ -124,27 +130,30 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
      */
     @Override
     public boolean isIdle() {
-        return openCount == 0;
+        return openCount == 0 && replays.isIdle();
     }
 
-    private void trim() {
-        storage.trim();
-        applier.trim();
-        durable = new ArrayDeque<>(durable);
-    }
-
-    /** Begins to remove the entries up to {@code index}, unless the core has not heard yet that they are applied. */
-    boolean maybeCutTo(long index) {
-        if (node.status().applied() < index) {
-            return false;
+    /* The group may sleep by then, so this needs a timer and not ticks. */
+    private void scheduleTrim() {
+        if (!isTrimScheduled && storage.isMemoryShared()) {
+            isTrimScheduled = true;
+            effects.accept(new GroupEffect.Schedule(new GroupEvent.TrimDue(), TRIM_NANOS));
         }
-        compaction.force(index);
-        return true;
     }
 
-    /** The first index that the log still has; any thread. */
-    public long firstIndex() {
-        return firstIndex;
+    /** Frees the log's memory and returns true, unless the group has used the log since the last call. */
+    public boolean maybeTrim() {
+        isTrimScheduled = false;
+        if (useCount == storage.useCount()) {
+            storage.trim();
+            durable = new ArrayDeque<>(durable);
+            return true;
+        }
+        useCount = storage.useCount();
+        scheduleTrim();
+        // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
+        compaction.maybeCompact();
+        return false;
     }
 
     /** The index up to which the state machine's state is durable. */
@@ -172,7 +181,6 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         }
         if (!append.snapshot().isEmpty()) {
             snapshotIndex = append.snapshot().index();
-            snapshots.accepted(append.snapshot().id());
         }
         if (keepsUnusedLog && !(append.entries().isEmpty() && append.snapshot().isEmpty())) {
             replaceUnusedLog();
@@ -219,68 +227,66 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         for (int i = 0; i < appends.size(); i++) {
             timeline.forced(appends.get(i).entries());
         }
-        loop.execute(() -> {
-            durable.addAll(appends);
-            tellDurable();
-        });
+        inbox.post(new GroupEvent.Saved(appends));
     }
 
     @Override
     public void diskFull(boolean full) {
-        loop.submit(new GroupEvent.LogFull(full));
+        inbox.post(new GroupEvent.LogFull(full));
     }
 
     @Override
     public void holdsLog(long index) {
-        loop.execute(() -> compaction.force(index));
+        inbox.post(new GroupEvent.SpaceWanted(index));
     }
 
     @Override
     public void unreadable() {
-        loop.execute(() -> {
-            loop.handle(new GroupEvent.ReadFailed(loop.nanos()));
-            writer.stored(group.id())
-                    .supply(LogTail.entriesAfter(storage, storage.firstIndexInMemory() - 1));
-            compaction.force(storage.firstIndexInMemory() - 1);
-        });
+        inbox.post(new GroupEvent.LogUnreadable());
     }
 
     @Override
     public void failed(Exception failure) {
-        loop.fail(failure);
+        inbox.fail(failure);
+    }
+
+    /** Gives the log writer the entries in memory, and gives up the older ones, which the disk cannot give back. */
+    public void rescue() {
+        group.readFailed();
+        long before = storage.firstIndexInMemory() - 1;
+        writer.stored(group.id()).supply(LogTail.entriesAfter(storage, before));
+        compaction.force(before);
+    }
+
+    public void saved(List<StorageAppend> appends) {
+        durable.addAll(appends);
+        tellDurable();
     }
 
     /*
      * A snapshot is not done before the state machine has restored it. Later appends wait for that.
      */
     private void tellDurable() {
-        while (!restoring && !durable.isEmpty()) {
+        while (restoring == null && !durable.isEmpty()) {
             StorageAppend append = durable.remove();
             if (append.snapshot().isEmpty()) {
                 finish(append);
             } else {
-                restore(append);
+                restoring = append;
+                effects.accept(new GroupEffect.RestoreSnapshot(append.snapshot().id()));
             }
         }
     }
 
-    private void restore(StorageAppend append) {
-        ReceivedSnapshot file = snapshots.take(append.snapshot().id());
-        if (file == null) {
-            throw new IllegalStateException(
-                    "no file for the snapshot " + append.snapshot().id());
-        }
-        restoring = true;
-        applier.restore(file, () -> loop.execute(() -> {
-            restoring = false;
-            loop.handle(new GroupEvent.MembershipChanged(append.snapshot().index(),
-                    append.snapshot().confState(), MemberAddresses.decode(append.snapshot().data()),
-                    true));
-            snapshots.restored();
-            snapshots.countFrom(append.snapshot().index());
-            finish(append);
-            tellDurable();
-        }));
+    /** The snapshot that the state machine is restoring. There must be one. */
+    public Snapshot restoring() {
+        return requireNonNull(restoring).snapshot();
+    }
+
+    public void restored() {
+        finish(requireNonNull(restoring));
+        restoring = null;
+        tellDurable();
     }
 
     private void finish(StorageAppend append) {
@@ -301,48 +307,35 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         for (int i = 0; i < append.responses().size(); i++) {
             Message response = append.responses().get(i);
             if (response.to() == group.memberId()) {
-                node.step(new LocalEvent.Released(response));
+                effects.accept(new GroupEffect.StepCore(new LocalEvent.Released(response)));
             } else {
-                responses.accept(response);
+                effects.accept(new GroupEffect.Respond(response));
             }
         }
-        append.done().ifPresent(node::step);
+        append.done().map(GroupEffect.StepCore::new).ifPresent(effects);
     }
 
     private void moveFirstIndex() {
-        firstIndex = storage.firstIndex();
-        snapshots.firstIndex(firstIndex);
+        group.logBeginsAt(storage.firstIndex());
+        effects.accept(new GroupEffect.DropSnapshots(storage.firstIndex()));
     }
 
-    @Override
-    public void takeState(Consumer<StateSnapshot> then) {
-        applier.takeState(then);
+    /** Tells the core and the storage what is applied. Returns whether the log is so full that a snapshot of {@code stateBytes} is due. */
+    public boolean applied(GroupEvent.Applied done, long stateBytes) {
+        long bytes = 0;
+        for (StorageApply apply : done.applies()) {
+            effects.accept(new GroupEffect.StepCore(apply.done()));
+            storage.applied(apply.entries());
+            bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
+        }
+        storage.pack(done.index());
+        return compaction.applied(bytes, stateBytes);
     }
 
-    @Override
-    public long applied() {
-        return applier.index();
-    }
-
-    @Override
-    public void durable(AppliedState at, Runnable cut) {
-        CompletableFuture<?> unusedEnd = node.fullStatus()
-                .thenAccept(core -> loop.execute(() -> {
-                    durableStateIndex = Math.max(durableStateIndex, at.index());
-                    compaction.durable(at, core.progress());
-                    cut.run();
-                    observers.tell(one -> one.snapshotTaken(at));
-                }));
-    }
-
-    @Override
-    public boolean isLogFull(long appliedBytes) {
-        return compaction.applied(appliedBytes);
-    }
-
-    @Override
-    public void sending(long peer, long index) {
-        compaction.catchUps().sending(peer, index);
+    /** Removes old entries, because the state {@code at} is durable. For {@code made}, see {@link Compaction#compact}. */
+    public void stateDurable(AppliedState at, long made) {
+        durableStateIndex = Math.max(durableStateIndex, at.index());
+        compaction.durable(at, made);
     }
 
     private void cut(SnapshotMark mark) {
@@ -352,22 +345,7 @@ public final class GroupLog implements GroupPart, WalClient, Snapshots.Owner {
         storage.compact(mark.index());
         writer.mark(this, mark);
         moveFirstIndex();
-        LOGGER.log(Level.DEBUG, "log cut group={0,number,#} first={1}", group(), firstIndex);
-    }
-
-    @Override
-    public void notWritten(Exception failure) {
-        compaction.notWritten();
-        observers.tell(one -> one.snapshotFailed(failure));
-    }
-
-    @Override
-    public void reportSnapshot(long peer, boolean delivered) {
-        node.step(new LocalEvent.SnapshotReport(peer, delivered));
-    }
-
-    @Override
-    public void received(Message.InstallSnapshot header) {
-        node.step(header);
+        LOGGER.log(Level.DEBUG, "log cut group={0,number,#} first={1}", group(),
+                storage.firstIndex());
     }
 }

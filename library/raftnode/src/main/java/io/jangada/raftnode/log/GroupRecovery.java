@@ -21,8 +21,6 @@ import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
-import io.jangada.raftnode.recovery.Losses;
-import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.storage.LogMemory;
@@ -37,6 +35,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +83,17 @@ public final class GroupRecovery {
      */
     public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
 
-    private record Host(long memberId, WalWriter writer, Losses losses, LogLevels levels) {}
+    /** Repeats a restore of files that a crash has interrupted. */
+    public interface FileRestore {
+        /** For a state machine without file snapshots. */
+        FileRestore NONE = (machine, held, mark) -> held;
+
+        /** Returns the position of {@code machine}, which has recovered {@code held}. The log begins after {@code mark}. */
+        AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
+                throws IOException;
+    }
+
+    private record Host(long memberId, WalWriter writer, LongConsumer lost, LogLevels levels) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -101,11 +110,11 @@ public final class GroupRecovery {
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
 
-    /** For a group that starts on an open host. */
+    /** For a group that starts on an open host. {@code lost} records that this member has lost data of a group. */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, long memberId, WalWriter writer, Losses losses, LogLevels levels) {
+            LogWriter marks, long memberId, WalWriter writer, LongConsumer lost, LogLevels levels) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(memberId, writer, losses, levels));
+                new Host(memberId, writer, lost, levels));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -124,24 +133,22 @@ public final class GroupRecovery {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES, () -> 1),
                 new FairScheduler(Runnable::run, Runnable::run, peer -> false).newFlow());
-        return new GroupRecovery(config, machine, snapshots, stored, marks, null).recover(storage,
-                null);
+        return new GroupRecovery(config, machine, snapshots, stored, marks, null)
+                .recover(storage, FileRestore.NONE, null);
     }
 
     /**
      * Reads the disk, and makes the state machine match the log.
      *
      * @param storage is empty, and gets the log
-     * @param running null without a host
+     * @param agreement null without a host
      * @throws IOException if the disk fails, or if state and log do not match and no other
      *     member can help
      */
-    public Recovered recover(GroupStorage storage, @Nullable Snapshots running) throws IOException {
+    public Recovered recover(GroupStorage storage, FileRestore files,
+            @Nullable Agreement agreement) throws IOException {
         readLog();
-        AppliedState applied = machine.recover();
-        if (running != null) {
-            applied = running.recoverFiles(machine, applied, mark.id());
-        }
+        AppliedState applied = files.recover(machine, machine.recover(), mark.id());
         if (mark.index() == 0 && hardState.isEmpty()) {
             maybeBegin(applied);
         }
@@ -154,7 +161,6 @@ public final class GroupRecovery {
                     + applied.last() + ", but the log ends at index "
                     + lastIndex + ": one of the two is an older copy");
         }
-        Agreement agreement = running == null ? null : running.agreement();
         if (agreement != null) {
             agreement.recovered(mark.id(), lastIndex);
         }
@@ -285,7 +291,7 @@ public final class GroupRecovery {
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one");
-        host.losses().add(config.group());
+        host.lost().accept(config.group());
         if (held.index() > lastIndex) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else if (held.index() > 0) {

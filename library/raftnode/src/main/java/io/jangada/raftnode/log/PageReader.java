@@ -2,25 +2,19 @@
 package io.jangada.raftnode.log;
 
 import io.jangada.raft.model.Entry;
-import io.jangada.raft.node.Node;
 import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.function.LongConsumer;
 
-/**
- * Reads pages of a group's log for its storage, off the node loop. Belongs to the node loop.
- *
- * @param unreadable gets the index of an applied entry that the disk cannot give back
- */
-record PageReader(Group group, GroupLoop loop, GroupStorage storage, StoredGroup stored, Node node,
-        LongConsumer unreadable) {
+/** Reads pages of a group's log for its storage, in the background. Belongs to the node loop. */
+public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredGroup stored,
+        Compaction compaction) {
 
     private static final Logger LOGGER = System.getLogger(PageReader.class.getName());
     private static final long PAGE_BYTES_MAX = 4 << 20;
@@ -36,33 +30,28 @@ record PageReader(Group group, GroupLoop loop, GroupStorage storage, StoredGroup
             try {
                 List<Entry> page = stored.read(from, bytes).stream()
                         .filter(entry -> entry.index() < end).toList();
-                loop.execute(() -> loaded(page));
+                inbox.post(new GroupEvent.PageRead(page));
             } catch (IOException failed) {
-                loop.execute(() -> failed(from, failed));
+                inbox.post(new GroupEvent.PageFailed(from, failed));
             } catch (RuntimeException unexpected) {
-                loop.fail(unexpected);
+                inbox.fail(unexpected);
             }
         });
     }
 
-    private void loaded(List<Entry> page) {
-        storage.pages().loaded(page);
-        node.entriesLoaded();
-    }
-
-    /* A follower can get a snapshot instead, but the state machine cannot go on. */
-    private void failed(long from, IOException failure) {
-        long applied = node.status().applied();
+    /** Handles a read that has failed. A follower can get a snapshot instead, but the state machine cannot go on. */
+    public void failed(long from, IOException failure) {
+        long applied = group.core().basicStatus().applied();
         if (from > applied) {
-            loop.fail(failure);
+            inbox.fail(failure);
             return;
         }
         LOGGER.log(group.level(Level.ERROR, "old entries cannot be read"),
                 "old entries cannot be read, lagging members get a snapshot group="
                         + group.id() + " index=" + from,
                 failure);
-        loop.handle(new GroupEvent.ReadFailed(loop.nanos()));
-        unreadable.accept(applied);
+        group.readFailed();
+        compaction.force(applied);
         storage.pages().loaded(List.of());
     }
 }

@@ -1,10 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
-import io.jangada.raftnode.gossip.SkippedEntries;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.SkippedEntries;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -12,7 +10,7 @@ import java.util.function.LongSupplier;
  * Removes the entries whose replay would depend on an option of this member (ADR 28). A snapshot then has their effect, so neither a restart
  * with other options nor an empty member applies them again. Belongs to the node loop.
  */
-public final class ReplayGuard implements GroupPart {
+final class ReplayGuard {
     /** A member that has skipped the wrong entry hears of that within this time, and stops while its log can still correct it. */
     private static final long DISPUTE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -20,8 +18,7 @@ public final class ReplayGuard implements GroupPart {
     private static final int WAKING_ATTEMPTS = 3;
 
     private final Group group;
-    private final GroupLoop loop;
-    private final GroupLog log;
+    private final Compaction compaction;
     private final SkippedEntries skipped;
     private final LongSupplier limitedToIndex;
     private long undisputedTicks;
@@ -29,35 +26,32 @@ public final class ReplayGuard implements GroupPart {
     private int attemptCount;
 
     /** @param limitedToIndex the index up to which the configured limits of sessions have decided; 0 for none */
-    public ReplayGuard(Group group, GroupLoop loop, GroupLog log, SkippedEntries skipped,
-            LongSupplier limitedToIndex) {
+    ReplayGuard(Group group, Compaction compaction, LongSupplier limitedToIndex) {
         this.group = group;
-        this.loop = loop;
-        this.log = log;
-        this.skipped = skipped;
+        this.compaction = compaction;
+        skipped = group.skipped();
         this.limitedToIndex = limitedToIndex;
     }
 
-    @Override
-    public void tick(long nowTick) {
+    void tick(long nowTick) {
         undisputedTicks = hasSkipped() ? undisputedTicks + 1 : 0;
         long index = Math.max(limitedToIndex.getAsLong(),
-                undisputedTicks >= loop.ticksIn(DISPUTE_NANOS) ? skipped.lastIndex() : 0);
-        if (index < log.firstIndex()) {
+                undisputedTicks >= group.ticksIn(DISPUTE_NANOS) ? skipped.lastIndex() : 0);
+        if (index < group.status().firstIndex()) {
             attemptCount = 0;
-        } else if (nowTick >= attemptTick && log.maybeCutTo(index)) {
-            attemptTick = nowTick + loop.ticksIn(RETRY_NANOS);
+        } else if (nowTick >= attemptTick && group.core().basicStatus().applied() >= index) {
+            compaction.force(index);
+            attemptTick = nowTick + group.ticksIn(RETRY_NANOS);
             attemptCount++;
         }
     }
 
     private boolean hasSkipped() {
-        return skipped.lastIndex() >= log.firstIndex() && group.status().leader() != 0;
+        return skipped.lastIndex() >= group.status().firstIndex() && group.status().leader() != 0;
     }
 
-    @Override
-    public boolean isIdle() {
+    boolean isIdle() {
         return attemptCount >= WAKING_ATTEMPTS
-                || (limitedToIndex.getAsLong() < log.firstIndex() && !hasSkipped());
+                || (limitedToIndex.getAsLong() < group.status().firstIndex() && !hasSkipped());
     }
 }

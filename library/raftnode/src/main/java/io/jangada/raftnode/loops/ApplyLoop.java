@@ -19,8 +19,7 @@ public final class ApplyLoop implements Executor {
     private record Restore(Runnable work, Runnable then) {}
 
     private final ApplyPool pool;
-    /** Runs a task in place, unless the group has stopped. */
-    private final GuardedLoop guard;
+    private final FailureGuard guard;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     /** The tasks that wait, and those of the current turn. A restore in the background counts as one. */
     private final AtomicInteger taskCount = new AtomicInteger();
@@ -33,7 +32,7 @@ public final class ApplyLoop implements Executor {
     /** The thread of the current turn. Written by that thread, read by the node loop. */
     private volatile @Nullable Thread thread;
 
-    ApplyLoop(ApplyPool pool, GuardedLoop guard) {
+    ApplyLoop(ApplyPool pool, FailureGuard guard) {
         this.pool = pool;
         this.guard = guard;
     }
@@ -41,7 +40,7 @@ public final class ApplyLoop implements Executor {
     /** Runs {@code task} after all earlier tasks, unless the group has stopped by then. If it throws, the group stops. */
     @Override
     public void execute(Runnable task) {
-        executeAlways(() -> guard.execute(task));
+        executeAlways(() -> guard.runUnlessStopped(task));
     }
 
     /** Like {@link #execute}, but also after the group has stopped. Then {@code task} must not use the state machine. */
@@ -156,10 +155,10 @@ public final class ApplyLoop implements Executor {
     }
 
     private void runAside(Restore restore) {
-        run(() -> guard.execute(restore.work()));
+        run(() -> guard.runUnlessStopped(restore.work()));
         queueTurn(() -> {
             beginTurn();
-            run(() -> guard.execute(restore.then()));
+            run(() -> guard.runUnlessStopped(restore.then()));
             endTurn(1);
         });
     }

@@ -64,7 +64,7 @@ public final class ApplyPool {
      * @param groupFailed stops the group if one of its tasks throws
      */
     public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed) {
-        return new ApplyLoop(this, new GuardedLoop(Runnable::run, isStopped, groupFailed));
+        return new ApplyLoop(this, new FailureGuard(isStopped, groupFailed));
     }
 
     /** The loops that own the pool's threads. The host closes them. */

@@ -1,126 +1,126 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
-import io.jangada.raft.DropReason;
+import io.jangada.raft.Status;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
-import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.apply.Proposer;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.leadership.HandOver;
+import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.group.MembershipStep;
+import io.jangada.raftnode.group.MembershipView;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.peers.PeerHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls of {@code Membership}, one at a time, and makes their steps. Thread-safe: the call in progress belongs to the node loop.
+ * Runs the calls of {@code Membership}, one at a time, and makes their steps. A call runs its steps one after the other. Any thread
+ * may make steps and {@link #begin} a call; the rest belongs to the node loop.
  */
 public final class MembershipCalls implements GroupPart {
-    private static final ChangeResult STOPPED = new ChangeResult.Refused(ChangeRefusal.STOPPED, 0,
-            DropReason.STOPPED.name());
-
     private final Group group;
-    private final GroupLoop loop;
-    private final Node node;
-    private final PeerHealth health;
-    private final Proposer<?> proposer;
-    private final HandOver handOver;
-    private @Nullable MembershipCall current;
+    private final Inbox inbox;
+    private final Consumer<GroupEffect> effects;
+    private GroupEvent.@Nullable ChangeMembers current;
+    /** The position of the current call's step. */
+    private int position;
 
-    public MembershipCalls(Group group, GroupLoop loop, Node node, PeerHealth health,
-            Proposer<?> proposer, HandOver handOver) {
+    public MembershipCalls(Group group, Inbox inbox, Consumer<GroupEffect> effects) {
         this.group = group;
-        this.loop = loop;
-        this.node = node;
-        this.health = health;
-        this.proposer = proposer;
-        this.handOver = handOver;
+        this.inbox = inbox;
+        this.effects = effects;
     }
 
     /** A step that proposes the change that {@code change} returns, if any. */
-    public MembershipCall.Step propose(Function<MembershipView, Optional<ConfChange>> change) {
-        return new MembershipSteps.Change(change, this::propose,
+    public MembershipStep propose(Function<MembershipView, Optional<ConfChange>> change) {
+        return new MembershipSteps.Change(change, effects,
                 group.config().electionTimeoutTicks());
     }
 
-    private CompletableFuture<MembershipResult> propose(ConfChange change) {
-        CompletableFuture<MembershipResult> result = proposer.propose(change);
-        CompletableFuture<?> unusedEnd = result.thenRun(() -> loop.execute(this::advance));
-        return result;
-    }
-
-    public MembershipCall.Step caughtUp(long id, Duration within) {
+    public MembershipStep caughtUp(long id, Duration within) {
         return new MembershipSteps.CaughtUp(id, group.config().electionTimeoutTicks(),
-                loop.ticksIn(within.toNanos()));
+                group.ticksIn(within.toNanos()));
     }
 
     /** A step that gives the member an election timeout to catch up. */
-    public MembershipCall.Step caughtUp(long id) {
+    public MembershipStep caughtUp(long id) {
         return caughtUp(id,
                 group.config().tick().multipliedBy(group.config().electionTimeoutTicks()));
     }
 
-    public MembershipCall.Step quorumKept(UnaryOperator<IdSet> votersToCome) {
+    public MembershipStep quorumKept(UnaryOperator<IdSet> votersToCome) {
         return new MembershipSteps.QuorumKept(votersToCome, group.config().electionTimeoutTicks(),
-                node);
+                effects);
     }
 
-    public MembershipCall.Step settled() {
+    public MembershipStep settled() {
         return new MembershipSteps.Settled(
-                loop.ticksIn(group.config().proposalTimeout().toNanos()));
+                group.ticksIn(group.config().proposalTimeout().toNanos()));
     }
 
-    public MembershipCall.Step handedOver() {
-        return new MembershipSteps.HandedOver(handOver);
+    public MembershipStep handedOver() {
+        return new MembershipSteps.HandedOver(effects);
     }
 
     /** Begins a call with these steps. */
-    public CompletableFuture<ChangeResult> begin(List<MembershipCall.Step> steps) {
-        CompletableFuture<ChangeResult> future = new GuardedFuture<>();
-        loop.executeAlways(() -> begin(new MembershipCall(steps, future)));
-        if (loop.isStopped()) {
-            future.complete(STOPPED);
-        }
-        return future;
+    public CompletableFuture<ChangeResult> begin(List<MembershipStep> steps) {
+        var call = new GroupEvent.ChangeMembers(steps, new GuardedFuture<>());
+        inbox.post(call);
+        return call.result();
     }
 
-    private void begin(MembershipCall call) {
-        if (loop.isStopped()) {
-            call.end(STOPPED);
-        } else if (!isIdle()) {
-            call.end(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
-                    group.status().leader(), "another call is under way on this member"));
-        } else {
+    public void requested(GroupEvent.ChangeMembers call) {
+        if (isIdle()) {
             current = call;
+            position = 0;
             advance();
+        } else {
+            call.result().complete(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
+                    group.status().leader(), "another call is under way on this member"));
         }
     }
 
-    /** Continues the call in progress, after an event for which it may be waiting. Node loop. */
+    /** Continues the call in progress, after an event for which it may be waiting. */
     public void advance() {
-        MembershipCall call = current;
-        if (call == null || call.isOver()) {
+        if (isIdle()) {
             current = null;
+        } else {
+            effects.accept(new GroupEffect.AdvanceMembership());
+        }
+    }
+
+    /** Checks the current step. The next one gets a new status. */
+    public void check(Status core) {
+        GroupEvent.ChangeMembers call = current;
+        if (call == null || call.result().isDone()) {
             return;
         }
-        CompletableFuture<?> unusedEnd = node.fullStatus().thenAccept(core -> {
-            if (call.advance(new MembershipView(group.memberId(), core, health,
-                    group.status().isRemoved(), loop.now()))) {
+        if (position == call.steps().size()) {
+            call.result().complete(new ChangeResult.Done(core.config().toConfState()));
+            return;
+        }
+        var view = new MembershipView(group.memberId(), core, group.health(),
+                group.status().isRemoved(), group.now());
+        switch (call.steps().get(position).advance(view)) {
+            case MembershipStep.Verdict.Next() -> {
+                position++;
                 advance();
             }
-        });
+            case MembershipStep.Verdict.Wait() -> {
+            }
+            case MembershipStep.Verdict.End(ChangeResult result) -> call.result().complete(result);
+        }
     }
 
     @Override
@@ -135,13 +135,14 @@ public final class MembershipCalls implements GroupPart {
 
     @Override
     public boolean isIdle() {
-        return current == null || current.isOver();
+        return current == null || current.result().isDone();
     }
 
     @Override
     public void stop() {
         if (current != null) {
-            current.end(new ChangeResult.Unknown(UnknownCause.STOPPED, group.status().leader()));
+            current.result().complete(
+                    new ChangeResult.Unknown(UnknownCause.STOPPED, group.status().leader()));
         }
     }
 }

@@ -1,20 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
-import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.leadership.HandOver;
-import io.jangada.raftnode.membership.MembershipCall.Step;
-import io.jangada.raftnode.membership.MembershipCall.Verdict;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.MembershipStep;
+import io.jangada.raftnode.group.MembershipStep.Verdict;
+import io.jangada.raftnode.group.MembershipView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -30,13 +30,13 @@ public final class MembershipSteps {
     private MembershipSteps() {}
 
     /** Ends the call if {@code check} returns a result. */
-    public static Step check(Function<MembershipView, Optional<ChangeResult>> check) {
+    public static MembershipStep check(Function<MembershipView, Optional<ChangeResult>> check) {
         return view -> check.apply(view).<Verdict>map(Verdict.End::new).orElse(NEXT);
     }
 
     /** Runs {@code step} to its end if {@code isNeeded} holds when its turn comes. */
-    public static Step when(Predicate<MembershipView> isNeeded, Step step) {
-        return new Step() {
+    public static MembershipStep when(Predicate<MembershipView> isNeeded, MembershipStep step) {
+        return new MembershipStep() {
             private boolean hasBegun;
 
             @Override
@@ -61,17 +61,18 @@ public final class MembershipSteps {
      * and an idle host does not notice that its disk hangs. So a member counts only once it has stored an entry that is newer than this
      * step.
      */
-    static final class QuorumKept implements Step {
+    static final class QuorumKept implements MembershipStep {
         private final UnaryOperator<IdSet> votersToCome;
         private final long patienceTicks;
-        private final Node node;
+        private final Consumer<GroupEffect> effects;
         private long lastTick = -1;
         private long newIndex;
 
-        QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks, Node node) {
+        QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks,
+                Consumer<GroupEffect> effects) {
             this.votersToCome = votersToCome;
             this.patienceTicks = patienceTicks;
-            this.node = node;
+            this.effects = effects;
         }
 
         @Override
@@ -84,7 +85,7 @@ public final class MembershipSteps {
                 newIndex = view.lastIndex() + 1;
             }
             if (view.lastIndex() < newIndex) {
-                node.propose(Bytes.EMPTY, ignored -> {}); // No state machine gets an empty entry.
+                effects.accept(new GroupEffect.ProposeEmpty());
             }
             IdSet now = view.config().incoming();
             IdSet then = votersToCome.apply(now);
@@ -112,7 +113,7 @@ public final class MembershipSteps {
      * entries that the leader had when the round began. The learner has caught up once a round
      * takes at most an election timeout (Raft thesis 4.2.1).
      */
-    static final class CaughtUp implements Step {
+    static final class CaughtUp implements MembershipStep {
         private final long id;
         private final long roundTicksMax;
         private final long patienceTicks;
@@ -163,9 +164,9 @@ public final class MembershipSteps {
      * earlier change in progress, or was just elected, this step proposes the change again for a
      * limited time. It retries at most once in a tick, because each attempt adds an entry to the log.
      */
-    static final class Change implements Step {
+    static final class Change implements MembershipStep {
         private final Function<MembershipView, Optional<ConfChange>> change;
-        private final Function<ConfChange, CompletableFuture<MembershipResult>> propose;
+        private final Consumer<GroupEffect> effects;
         private final long patienceTicks;
         private long lastTick = -1;
         private @Nullable CompletableFuture<MembershipResult> proposed;
@@ -173,10 +174,10 @@ public final class MembershipSteps {
         private boolean removesThis;
 
         Change(Function<MembershipView, Optional<ConfChange>> change,
-                Function<ConfChange, CompletableFuture<MembershipResult>> propose,
+                Consumer<GroupEffect> effects,
                 long patienceTicks) {
             this.change = change;
-            this.propose = propose;
+            this.effects = effects;
             this.patienceTicks = patienceTicks;
         }
 
@@ -191,7 +192,8 @@ public final class MembershipSteps {
                         .anyMatch(one -> one.type() == ConfChangeType.REMOVE_NODE
                                 && one.nodeId() == view.member());
                 lastTick = lastTick < 0 ? view.nowTick() + patienceTicks : lastTick;
-                proposed = propose.apply(wanted.get());
+                proposed = new CompletableFuture<>();
+                effects.accept(new GroupEffect.ProposeChange(wanted.get(), proposed));
             }
             if (removesThis && view.isRemoved()) {
                 // The other members may disconnect before they send this member the commit.
@@ -220,7 +222,7 @@ public final class MembershipSteps {
     }
 
     /** Waits until the group has left its joint configuration. The leader does this by itself. */
-    static final class Settled implements Step {
+    static final class Settled implements MembershipStep {
         private final long patienceTicks;
         private long lastTick = -1;
 
@@ -242,12 +244,12 @@ public final class MembershipSteps {
     }
 
     /** Transfers leadership, if this member leads. */
-    static final class HandedOver implements Step {
-        private final HandOver handOver;
-        private @Nullable CompletableFuture<?> begun;
+    static final class HandedOver implements MembershipStep {
+        private final Consumer<GroupEffect> effects;
+        private @Nullable CompletableFuture<Boolean> begun;
 
-        HandedOver(HandOver handOver) {
-            this.handOver = handOver;
+        HandedOver(Consumer<GroupEffect> effects) {
+            this.effects = effects;
         }
 
         @Override
@@ -256,7 +258,8 @@ public final class MembershipSteps {
                 return NEXT;
             }
             if (begun == null) {
-                begun = handOver.begin();
+                begun = new CompletableFuture<>();
+                effects.accept(new GroupEffect.GiveUpLeadership(begun));
             }
             return begun.isDone()
                     ? refused(ChangeRefusal.LEADS, view, "no other member took over leadership")

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The steps of a change of membership, and the wait for the members' versions. */
+/** The steps of a change of membership. */
 @NullMarked
 package io.jangada.raftnode.membership;
 

@@ -3,9 +3,11 @@ package io.jangada.raftnode.reads;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.group.GroupLoop;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.loops.ApplyLoop;
-import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,7 +22,9 @@ import java.util.function.Consumer;
 public final class QueuedReads {
     private record Queued(CompletableFuture<ReadResult> permit, long deadlineNanos) {}
 
-    private final GroupLoop loop;
+    private final Group group;
+    private final Inbox inbox;
+    private final Consumer<GroupEffect> effects;
     private final ApplyLoop applyLoop;
     private final long timeoutNanos;
     private final Consumer<CompletableFuture<ReadResult>> ready;
@@ -30,18 +34,21 @@ public final class QueuedReads {
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
     /** @param ready runs on the apply loop */
-    public QueuedReads(GroupLoop loop, ApplyLoop applyLoop, Duration timeout,
+    public QueuedReads(Group group, Inbox inbox, Consumer<GroupEffect> effects,
+            ApplyLoop applyLoop,
             Consumer<CompletableFuture<ReadResult>> ready,
             BiConsumer<CompletableFuture<ReadResult>, DropReason> refused) {
-        this.loop = loop;
+        this.group = group;
+        this.inbox = inbox;
+        this.effects = effects;
         this.applyLoop = applyLoop;
         this.ready = ready;
         this.refused = refused;
-        timeoutNanos = timeout.toNanos();
+        timeoutNanos = group.config().proposalTimeout().toNanos();
     }
 
     public void add(CompletableFuture<ReadResult> permit) {
-        queue.add(new Queued(permit, loop.nanos() + timeoutNanos));
+        queue.add(new Queued(permit, group.nanos() + timeoutNanos));
         if (!isDrainQueued.get() && isDrainQueued.compareAndSet(false, true)) {
             applyLoop.executeAlways(this::drain);
         }
@@ -61,12 +68,18 @@ public final class QueuedReads {
 
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
-            loop.schedule(this::expire, timeoutNanos);
+            inbox.post(new GroupEvent.StaleReadQueued());
         }
     }
 
-    private void expire() {
-        long nowNanos = loop.nanos();
+    /** Node loop. */
+    public void startTimer() {
+        effects.accept(new GroupEffect.Schedule(new GroupEvent.StaleReadsDue(), timeoutNanos));
+    }
+
+    /** Refuses the reads whose time is up. Node loop. */
+    public void expire() {
+        long nowNanos = group.nanos();
         for (Queued late = queue.peek(); late != null
                 && late.deadlineNanos() - nowNanos <= 0; late = queue.peek()) {
             queue.remove(late);
@@ -74,7 +87,8 @@ public final class QueuedReads {
         }
         Queued first = queue.peek();
         if (first != null) {
-            loop.schedule(this::expire, Math.max(0, first.deadlineNanos() - nowNanos));
+            effects.accept(new GroupEffect.Schedule(new GroupEvent.StaleReadsDue(),
+                    Math.max(0, first.deadlineNanos() - nowNanos)));
             return;
         }
         isTimerSet.set(false);

@@ -2,21 +2,22 @@
 package io.jangada.raftnode.reads;
 
 import io.jangada.raft.DropReason;
-import io.jangada.raft.ReadOutcome;
 import io.jangada.raft.ReadState;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.node.Node;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.apply.AppliedIndex;
+import io.jangada.raftnode.group.AppliedIndex;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.Inbox;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * these requests serves the round, because all its reads are older than the requests. Any thread
  * may call {@link #read}; the rest belongs to the node loop.
  */
-public final class ReadRounds {
+final class ReadRounds {
 
     /** The last thing that a read waits for. */
     enum Need {
@@ -89,13 +90,13 @@ public final class ReadRounds {
         }
     }
 
-    private final Node node;
-    private final Executor loop;
+    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
     private final AppliedIndex applied;
     private final long run;
     private final int countMax;
     private final long retryTicks;
-    private final Queue<Read> inbox = new ConcurrentLinkedQueue<>();
+    private final Queue<Read> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
     private final List<Round> confirmed = new ArrayList<>();
@@ -103,7 +104,6 @@ public final class ReadRounds {
     private long rounds;
     private long asks;
     private long tick;
-    private boolean stopped;
 
     /**
      * Starts without reads.
@@ -112,11 +112,11 @@ public final class ReadRounds {
      *     earlier run
      * @param retryTicks the number of ticks after which a round repeats its request
      */
-    public ReadRounds(Node node, Executor loop, AppliedIndex applied, long run,
+    ReadRounds(Inbox inbox, Consumer<GroupEffect> effects, AppliedIndex applied, long run,
             int countMax,
             long retryTicks) {
-        this.node = node;
-        this.loop = loop;
+        this.inbox = inbox;
+        this.effects = effects;
         this.applied = applied;
         this.run = run;
         this.countMax = countMax;
@@ -139,19 +139,16 @@ public final class ReadRounds {
         }
         CompletableFuture<?> unusedEnd = future
                 .whenComplete((ignored, failure) -> count.decrementAndGet());
-        inbox.offer(read);
+        waiting.offer(read);
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            loop.execute(this::begin);
+            inbox.post(new GroupEvent.ReadsQueued());
         }
     }
 
-    private void begin() {
+    /** Begins a round for the reads that wait, unless one is in progress. */
+    void begin() {
         scheduled.set(false);
-        if (stopped) {
-            refuseAll(DropReason.STOPPED);
-            return;
-        }
-        if (round == null && !inbox.isEmpty()) {
+        if (round == null && !waiting.isEmpty()) {
             round = new Round(takeWaiting(), ++rounds);
             ask(round);
         }
@@ -159,7 +156,7 @@ public final class ReadRounds {
 
     private List<Read> takeWaiting() {
         List<Read> reads = new ArrayList<>();
-        for (Read read = inbox.poll(); read != null; read = inbox.poll()) {
+        for (Read read = waiting.poll(); read != null; read = waiting.poll()) {
             reads.add(read);
         }
         return reads;
@@ -168,15 +165,7 @@ public final class ReadRounds {
     private void ask(Round current) {
         current.asked = true;
         current.askedTick = tick;
-        node.readIndex(context(current), outcome -> {
-            switch (outcome) {
-                case ReadOutcome.Accepted(long ignored) -> {
-                }
-                // The round repeats the request at the next tick, or when there is a leader, until
-                // its reads time out.
-                case ReadOutcome.Dropped(DropReason ignored, long leader) -> current.asked = false;
-            }
-        });
+        effects.accept(new GroupEffect.ReadIndex(context(current)));
     }
 
     private Bytes context(Round current) {
@@ -186,7 +175,7 @@ public final class ReadRounds {
     }
 
     /** Takes the index of a round that a quorum has confirmed. */
-    public void confirmed(ReadState state) {
+    void confirmed(ReadState state) {
         Round current = round;
         if (current == null || !isOf(current, state.context())) {
             return;
@@ -200,8 +189,8 @@ public final class ReadRounds {
         begin();
     }
 
-    /** Records that the core has dropped a request. */
-    public void dropped(Bytes context) {
+    /** Records that the core has dropped a request. The round retries at the next tick, or when there is a leader, until its reads time out. */
+    void dropped(Bytes context) {
         if (round != null && isOf(round, context)) {
             round.asked = false;
         }
@@ -216,14 +205,14 @@ public final class ReadRounds {
     }
 
     /** Repeats the request, because there is a new leader. */
-    public void leaderKnown() {
+    void leaderKnown() {
         if (round != null) {
             ask(round);
         }
     }
 
     /** Repeats requests without an answer, and refuses reads that have timed out. */
-    public void tick(long nowTick, long leader) {
+    void tick(long nowTick, long leader) {
         tick = nowTick;
         confirmed.forEach(one -> one.reads
                 .forEach(read -> refuseIfLate(read, DropReason.LAGGING, leader)));
@@ -252,14 +241,9 @@ public final class ReadRounds {
         return true;
     }
 
-    /** Refuses all reads, now and later. */
-    public void stop() {
-        stopped = true;
-        refuseAll(DropReason.STOPPED);
-    }
-
-    private void refuseAll(DropReason reason) {
-        ReadResult refused = new ReadResult.Refused(reason, 0);
+    /** Refuses all reads. */
+    void stop() {
+        ReadResult refused = new ReadResult.Refused(DropReason.STOPPED, 0);
         takeWaiting().forEach(read -> read.future().complete(refused));
         if (round != null) {
             round.reads.forEach(read -> read.future().complete(refused));

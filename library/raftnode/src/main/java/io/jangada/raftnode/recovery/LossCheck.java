@@ -103,7 +103,7 @@ public final class LossCheck {
         if (!isHopeless) {
             withoutDataTicks.remove(group.id());
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
-            group.loop().fail(new IllegalStateException("group " + group.id()
+            group.inbox().fail(new IllegalStateException("group " + group.id()
                     + " can never elect a leader among the configured members: all have discarded or lost"
                     + " its data. If only the states are missing, put them back, and export the group."
                     + " If it has moved to other hosts, start it with GroupStart.JOIN. To begin it"

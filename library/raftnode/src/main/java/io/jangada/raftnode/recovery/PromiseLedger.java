@@ -3,6 +3,7 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Electorate;
@@ -137,7 +138,8 @@ public final class PromiseLedger {
             return;
         }
         aliveUntilNanos.put(peer, clock.nanos() + ALIVE_NANOS);
-        withLoss(report).forEach(group -> group.maybeRepair(peer, report.about(group.id())));
+        withLoss(report).forEach(group -> group.atOnce()
+                .accept(new GroupEvent.LossReported(peer, report.about(group.id()))));
         if (isRecorded) {
             answer(peer, report, reply);
         } else if (!file.isFull()) {

@@ -9,12 +9,11 @@ import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
-import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Report.Loss;
@@ -29,8 +28,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's steps to repair a member that has lost data; {@link VotingRight} is that member's side. The member reports its loss at
@@ -46,52 +46,39 @@ import java.util.function.LongPredicate;
  *
  * <p>The report and the configuration show which step is next, so a new leader can continue the repair. Belongs to the node loop.
  */
-public final class Rejoin implements GroupPart {
+public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long REPEAT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Bytes PREFIX = Bytes.utf8("jangada-rejoin:");
 
     private final Group group;
-    private final GroupLoop loop;
+    private final Consumer<GroupEffect> effects;
     private final PeerHealth health;
-    private final Node node;
-    private final Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership;
     /** By member, the token of the loss for which this leader has reset the member's progress. */
     private final Map<Long, Long> resetTokens = new HashMap<>();
     /** By member, since when it reports a loss that the group has repaired. */
     private final Map<Long, Long> unawareSinceNanos = new HashMap<>();
-    private boolean isChangePending;
+    private @Nullable CompletableFuture<MembershipResult> lastChange;
     /** The members that have reported a loss while this member knew no leader. */
     private final Set<Long> withLoss = new TreeSet<>();
     /** Since when too few voters seem intact for an election; empty if enough are. */
     private OptionalLong stuckSinceNanos = OptionalLong.empty();
     private boolean hasWarned;
-    /** Written by the node loop, read by any thread. */
-    private volatile boolean isStuck;
 
-    public Rejoin(Group group, GroupLoop loop, PeerHealth health, Node node,
-            Function<ConfChange, CompletableFuture<MembershipResult>> changeMembership) {
+    public Rejoin(Group group, Consumer<GroupEffect> effects) {
         this.group = group;
-        this.loop = loop;
-        this.health = health;
-        this.node = node;
-        this.changeMembership = changeMembership;
+        this.effects = effects;
+        health = group.health();
     }
 
     /** Starts over after a change of leader, because the core has dropped the members' progress. */
-    @Override
-    public void leaderChanged(long leader) {
+    void leaderChanged() {
         resetTokens.clear();
         unawareSinceNanos.clear();
         withLoss.clear();
         stuckSinceNanos = OptionalLong.empty();
-        isStuck = false;
-    }
-
-    /** Whether too many voters have lost data for an election. Any thread. */
-    public boolean isStuck() {
-        return isStuck;
+        group.unelectable(false);
     }
 
     /** Whether this member leads, and {@code peer} is a voter. */
@@ -118,7 +105,7 @@ public final class Rejoin implements GroupPart {
         }
         Long before = resetTokens.put(peer, loss.token());
         if (before == null || before != loss.token()) {
-            node.step(new LocalEvent.PeerForgot(peer));
+            effects.accept(new GroupEffect.StepCore(new LocalEvent.PeerForgot(peer)));
         }
         if (conf.voters().contains(peer)) {
             /* The peer must first store that it was a voter. Otherwise it would stay a learner. */
@@ -133,7 +120,7 @@ public final class Rejoin implements GroupPart {
 
     /** Handles a loss whose token this member has applied. Most such reports are only late, and stop by themselves. */
     void receiveRepairedLoss(long peer, Loss loss) {
-        long nowNanos = loop.nanos();
+        long nowNanos = group.nanos();
         if (mayChange() && nowNanos
                 - unawareSinceNanos.computeIfAbsent(peer, ignored -> nowNanos) >= REPEAT_NANOS) {
             maybeEndRecovery(peer, loss, ConfChangeType.UPDATE_NODE);
@@ -142,7 +129,8 @@ public final class Rejoin implements GroupPart {
 
     private boolean mayChange() {
         return group.leads()
-                && !group.status().confState().isJoint() && !isChangePending;
+                && !group.status().confState().isJoint()
+                && (lastChange == null || lastChange.isDone());
     }
 
     /**
@@ -157,14 +145,15 @@ public final class Rejoin implements GroupPart {
                 && isSelfIntact;
         if (!canTell || intactVoters > conf.voters().size() / 2) {
             stuckSinceNanos = OptionalLong.empty();
-            isStuck = false;
+            group.unelectable(false);
             return;
         }
-        long nowNanos = loop.nanos();
+        long nowNanos = group.nanos();
         if (stuckSinceNanos.isEmpty()) {
             stuckSinceNanos = OptionalLong.of(nowNanos);
         }
-        isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
+        boolean isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
+        group.unelectable(isStuck);
         if (!hasWarned && isStuck) {
             hasWarned = true;
             LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
@@ -175,7 +164,7 @@ public final class Rejoin implements GroupPart {
     }
 
     private String advice() {
-        return Generations.isPastStart(node.status().last())
+        return Generations.isPastStart(group.core().basicStatus().last())
                 ? ", as after their disks were put back to copies that were not made at the same moment."
                         + " Keep all directories, and continue the group with the state of the member"
                         + " whose log ends with the highest term, and then the highest index"
@@ -190,14 +179,17 @@ public final class Rejoin implements GroupPart {
         return reachableOthers > others / 2;
     }
 
-    /* Proposes the change with the token, if the peer has caught up. */
+    /* The core must first reset the peer's progress. */
     private void maybeEndRecovery(long peer, Loss loss, ConfChangeType type) {
-        CompletableFuture<?> unusedEnd = node.fullStatus()
-                .thenAccept(status -> loop.execute(() -> {
-                    if (hasCaughtUp(peer, status) && mayChange()) {
-                        change(peer, type, context(loss.token()));
-                    }
-                }));
+        effects.accept(
+                new GroupEffect.AfterCore(new GroupEvent.RejoinDue(peer, loss.token(), type)));
+    }
+
+    /** Proposes the change with the token, if the peer has caught up. */
+    public void maybeRejoin(GroupEvent.RejoinDue due) {
+        if (hasCaughtUp(due.peer(), group.core().status()) && mayChange()) {
+            change(due.peer(), due.type(), context(due.token()));
+        }
     }
 
     private static boolean hasCaughtUp(long peer, Status status) {
@@ -210,13 +202,10 @@ public final class Rejoin implements GroupPart {
                 "a member that lost data comes back group={0,number,#}"
                         + " member={1} step={2}",
                 group.id(), Long.toHexString(peer), type);
-        isChangePending = true;
         unawareSinceNanos.remove(peer);
-        CompletableFuture<?> unusedEnd = changeMembership
-                .apply(new ConfChange.V2(ConfChangeTransition.AUTO,
-                        List.of(new ConfChangeSingle(type, peer)), context))
-                .whenComplete((ignored, failure) -> loop
-                        .execute(() -> isChangePending = false));
+        lastChange = new CompletableFuture<>();
+        effects.accept(new GroupEffect.ProposeChange(new ConfChange.V2(ConfChangeTransition.AUTO,
+                List.of(new ConfChangeSingle(type, peer)), context), lastChange));
     }
 
     private static Bytes context(long token) {

@@ -42,7 +42,7 @@ public final class SessionSetup {
         return limits;
     }
 
-    int addedVersion() {
+    public int addedVersion() {
         return addedVersion;
     }
 
@@ -66,11 +66,11 @@ public final class SessionSetup {
         isUsed = table.isUsed();
     }
 
-    boolean isUsed() {
+    public boolean isUsed() {
         return isUsed;
     }
 
-    boolean hasLoggedLimits() {
+    public boolean hasLoggedLimits() {
         return hasLoggedLimits;
     }
 
@@ -95,11 +95,11 @@ public final class SessionSetup {
         }
     }
 
-    boolean hasExpiredByConfiguration() {
+    public boolean hasExpiredByConfiguration() {
         return hasExpiredByConfiguration;
     }
 
-    static boolean isMarked(Bytes logged) {
+    public static boolean isMarked(Bytes logged) {
         return logged.size() >= Long.BYTES && logged.longAt(0) == SessionCommand.MAGIC;
     }
 
@@ -112,7 +112,7 @@ public final class SessionSetup {
     }
 
     /** The bytes in the log for an encoded {@link SessionCommand}. */
-    Bytes toLog(Bytes command) {
+    public Bytes toLog(Bytes command) {
         if (!isAdded()) {
             return command;
         }

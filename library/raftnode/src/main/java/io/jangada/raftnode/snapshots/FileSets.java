@@ -30,7 +30,7 @@ import java.util.zip.CRC32C;
  * <p>A set serves only a transfer, since the state machine has its own storage. So a start deletes all sets, after it has finished a
  * restore that a crash interrupted. Thread-safe: immutable but for a counter. All methods may block, except {@link #deleteLater}.
  */
-final class FileSets {
+public final class FileSets {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final String MANIFEST_SUFFIX = ".manifest";
     private static final int BUFFER_BYTES = 1 << 16;
@@ -86,7 +86,7 @@ final class FileSets {
      *
      * @param mark the entry after which the log begins
      */
-    AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
+    public AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
             throws IOException {
         Optional<ReceivedFiles> needed = held.index() < mark.index()
                 ? find(mark)

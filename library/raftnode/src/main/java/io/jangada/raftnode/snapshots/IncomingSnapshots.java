@@ -8,6 +8,11 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
+import io.jangada.raftnode.group.AppliedIndex;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.group.ReceivedSnapshot;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
@@ -19,8 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +36,9 @@ final class IncomingSnapshots {
     /** So many accepted snapshots may wait for the disk or the state machine. The leader offers a further one again later. */
     private static final int ACCEPTED_MAX = 2;
 
-    private final long group;
-    private final Executor loop;
-    private final Supplier<Snapshots.Owner> owner;
+    private final Group group;
+    private final Inbox inbox;
+    private final AppliedIndex applied;
     private final SnapshotStore store;
     /** Null if the state machine takes only streams. */
     private final @Nullable FileSets sets;
@@ -44,16 +47,14 @@ final class IncomingSnapshots {
     private final TreeMap<EntryId, ReceivedSnapshot> received = new TreeMap<>();
     /** Those of them that the core has accepted. Written by the node loop, read by {@link #receive}. */
     private final Set<EntryId> accepted = ConcurrentHashMap.newKeySet();
-    /** Written by the node loop, read by the sinks. */
-    private volatile boolean isStopped;
 
-    IncomingSnapshots(long group, Executor loop, Supplier<Snapshots.Owner> owner,
+    IncomingSnapshots(Group group, Inbox inbox, AppliedIndex applied,
             SnapshotStore store, @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
         this.group = group;
-        this.owner = owner;
+        this.applied = applied;
         this.sets = sets;
         this.meters = meters;
-        this.loop = loop;
+        this.inbox = inbox;
         this.store = store;
         this.partial = partial;
     }
@@ -87,10 +88,10 @@ final class IncomingSnapshots {
             return new FilesReceiver(sets, new AppliedState(snapshot.id(), snapshot.confState()),
                     offer.totalBytes());
         }
-        return new StreamReceiver(store, store.receive(group, snapshot.id()));
+        return new StreamReceiver(store, store.receive(group.id(), snapshot.id()));
     }
 
-    private void received(Message.InstallSnapshot header, ReceivedSnapshot snapshot) {
+    void received(ReceivedSnapshot snapshot) {
         releaseRefused();
         ReceivedSnapshot same = received.put(snapshot.at().last(), snapshot);
         if (same != null) {
@@ -100,7 +101,6 @@ final class IncomingSnapshots {
             received.keySet().stream().filter(id -> !accepted.contains(id)).findFirst()
                     .map(received::remove).ifPresent(ReceivedSnapshot::release);
         }
-        owner.get().received(header);
     }
 
     /** Keeps the snapshot {@code id} until {@link #take}. */
@@ -110,7 +110,7 @@ final class IncomingSnapshots {
 
     /** Releases the snapshots that the core has not accepted, and never will. */
     void releaseRefused() {
-        while (!received.isEmpty() && received.firstKey().index() <= owner.get().applied()) {
+        while (!received.isEmpty() && received.firstKey().index() <= applied.index()) {
             received.pollFirstEntry().getValue().release();
         }
     }
@@ -127,7 +127,6 @@ final class IncomingSnapshots {
 
     /** Ends all transfers. Complete snapshots stay on the disk, because the log may already begin after one of them. */
     void stop() {
-        isStopped = true;
         partial.drop();
         received.values().stream().filter(StreamSnapshot.class::isInstance)
                 .forEach(ReceivedSnapshot::release);
@@ -175,12 +174,12 @@ final class IncomingSnapshots {
                 throw new IOException("the snapshot's members differ from those in its header");
             }
             meter.close();
-            loop.execute(() -> received(header, snapshot));
+            inbox.post(new GroupEvent.SnapshotReceived(header, snapshot));
             return true;
         }
 
         private void checkRunning() throws InterruptedIOException {
-            if (isStopped) {
+            if (group.isStopped()) {
                 throw new InterruptedIOException("the group has stopped");
             }
         }
@@ -189,7 +188,7 @@ final class IncomingSnapshots {
         @Override
         public void abort() {
             meter.close();
-            if (!committing && !isStopped) {
+            if (!committing && !group.isStopped()) {
                 partial.keep(offer, receiver);
                 return;
             }

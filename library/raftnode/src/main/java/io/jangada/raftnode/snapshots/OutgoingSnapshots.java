@@ -3,10 +3,14 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.network.Network;
 import io.jangada.network.SnapshotSource;
+import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.SnapshotProgress.Step;
-import io.jangada.raftnode.group.GroupLoop;
-import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.group.SendableSnapshot;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -21,7 +25,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +39,11 @@ final class OutgoingSnapshots {
     /** The last offer to a member; {@code number} counts the group's offers. */
     private record Offer(long index, long number) {}
 
-    private final long group;
-    private final Supplier<Snapshots.Owner> owner;
-    private final GroupLoop loop;
+    private final Group group;
+    private final Inbox inbox;
+    private final Consumer<GroupEffect> effects;
     private final Network network;
     private final Executor background;
-    private final LogLevels levels;
     private final Meters meters;
     private final SplittableRandom pauses;
     private final Map<Long, Offer> offers = new HashMap<>();
@@ -53,16 +55,15 @@ final class OutgoingSnapshots {
     private @Nullable Runnable whenDelivered;
     private boolean isStreamWanted;
 
-    OutgoingSnapshots(long group, GroupLoop loop, Supplier<Snapshots.Owner> owner, Network network,
-            Executor background, LogLevels levels, Meters meters) {
+    OutgoingSnapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Network network,
+            Executor background, Meters meters) {
         this.group = group;
-        this.owner = owner;
-        this.loop = loop;
+        this.inbox = inbox;
+        this.effects = effects;
         this.network = network;
         this.background = background;
-        this.levels = levels;
         this.meters = meters;
-        pauses = new SplittableRandom(group);
+        pauses = new SplittableRandom(group.id());
     }
 
     @Nullable
@@ -97,14 +98,22 @@ final class OutgoingSnapshots {
 
     /* A receiver keeps its part for the same time. */
     private void forgetWhenUnused(OutgoingFiles files) {
-        long countBefore = offerCount;
-        loop.schedule(() -> {
-            if (files.equals(newest) && (offerCount != countBefore || files.isBeingSent())) {
-                forgetWhenUnused(files);
-            } else {
-                forget(files);
-            }
-        }, PartialSnapshot.KEEP.toNanos());
+        effects.accept(new GroupEffect.Schedule(new GroupEvent.SnapshotAged(files, offerCount),
+                PartialSnapshot.KEEP.toNanos()));
+    }
+
+    void aged(GroupEvent.SnapshotAged aged) {
+        if (newest instanceof OutgoingFiles files && files.equals(aged.files())
+                && (offerCount != aged.offer() || files.isBeingSent())) {
+            forgetWhenUnused(files);
+        } else {
+            forget(aged.files());
+        }
+    }
+
+    void notRead(GroupEvent.SnapshotNotRead failed) {
+        isStreamWanted |= failed.failure() instanceof StreamWantedException;
+        forget(failed.snapshot());
     }
 
     private void forget(SendableSnapshot snapshot) {
@@ -131,22 +140,18 @@ final class OutgoingSnapshots {
         long pauseNanos = isAgain ? pauses.nextLong(PAUSE_MAX_NANOS) : 0;
         SendableSnapshot snapshot = newest;
         if (snapshot == null || !isDescribedBy(snapshot, message)) {
-            owner.get().reportSnapshot(peer, false);
+            report(peer, false);
             return;
         }
-        boolean isTemporary = whenDelivered != null;
-        if (isTemporary) {
+        if (whenDelivered != null) {
             waiting.add(peer);
         }
         Level level = isAgain
                 ? Level.DEBUG
-                : levels.of(Level.INFO, "sending snapshot", group);
-        background.execute(() -> transfer(level, snapshot, message, delivered -> {
-            if (delivered && isTemporary) {
-                loop.execute(() -> delivered(peer, snapshot));
-            }
-            report(peer, delivered, offer, pauseNanos);
-        }));
+                : group.level(Level.INFO, "sending snapshot");
+        background.execute(() -> transfer(level, snapshot, message,
+                delivered -> inbox.post(new GroupEvent.SnapshotSent(peer, snapshot, offer.number(),
+                        pauseNanos, delivered))));
     }
 
     private static boolean isDescribedBy(SendableSnapshot snapshot,
@@ -163,12 +168,13 @@ final class OutgoingSnapshots {
         try {
             Source source = new Source(snapshot, message.to());
             LOGGER.log(level, "sending snapshot group={0,number,#} to={1} index={2} bytes={3}",
-                    group, Long.toHexString(message.to()), snapshot.at().index(), snapshot.bytes());
-            network.sendSnapshot(group, message, source, delivered);
+                    group.id(), Long.toHexString(message.to()), snapshot.at().index(),
+                    snapshot.bytes());
+            network.sendSnapshot(group.id(), message, source, delivered);
         } catch (IOException e) {
-            LOGGER.log(levels.of(Level.WARNING, "snapshot not sent", group), "snapshot not sent",
+            LOGGER.log(group.level(Level.WARNING, "snapshot not sent"), "snapshot not sent",
                     e);
-            loop.execute(() -> forget(snapshot));
+            inbox.post(new GroupEvent.SnapshotNotRead(snapshot, e));
             delivered.accept(false);
         }
     }
@@ -183,18 +189,30 @@ final class OutgoingSnapshots {
     /*
      * A member that refuses a snapshot twice may have no room for it, or may be receiving another
      * one. This waits before it tells the core, which otherwise would offer the snapshot at each
-     * heartbeat. Any thread.
+     * heartbeat.
      */
-    private void report(long peer, boolean delivered, Offer offer, long pauseNanos) {
-        if (delivered || pauseNanos == 0) {
-            owner.get().reportSnapshot(peer, delivered);
-        } else {
-            loop.schedule(() -> {
-                if (offer.equals(offers.get(peer))) {
-                    owner.get().reportSnapshot(peer, false);
-                }
-            }, pauseNanos);
+    void sent(GroupEvent.SnapshotSent sent) {
+        if (sent.isDelivered()) {
+            delivered(sent.peer(), sent.snapshot());
         }
+        if (sent.isDelivered() || sent.pauseNanos() == 0) {
+            report(sent.peer(), sent.isDelivered());
+        } else {
+            effects.accept(new GroupEffect.Schedule(
+                    new GroupEvent.SnapshotPauseOver(sent.peer(), sent.offer()),
+                    sent.pauseNanos()));
+        }
+    }
+
+    void pauseOver(GroupEvent.SnapshotPauseOver over) {
+        Offer last = offers.get(over.peer());
+        if (last != null && last.number() == over.offer()) {
+            report(over.peer(), false);
+        }
+    }
+
+    private void report(long peer, boolean delivered) {
+        effects.accept(new GroupEffect.StepCore(new LocalEvent.SnapshotReport(peer, delivered)));
     }
 
     /** Counts the bytes of a transfer. If a read fails, the snapshot is not offered again. */
@@ -225,10 +243,7 @@ final class OutgoingSnapshots {
             try {
                 content.read(position, target);
             } catch (IOException e) {
-                loop.execute(() -> {
-                    isStreamWanted |= e instanceof StreamWantedException;
-                    forget(snapshot);
-                });
+                inbox.post(new GroupEvent.SnapshotNotRead(snapshot, e));
                 throw e;
             }
             meter.doneTo(position + target.position() - before);

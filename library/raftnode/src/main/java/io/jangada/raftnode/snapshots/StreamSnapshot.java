@@ -5,6 +5,8 @@ import io.jangada.network.SnapshotSource;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.group.SendableSnapshot;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotStore;
 import java.io.IOException;

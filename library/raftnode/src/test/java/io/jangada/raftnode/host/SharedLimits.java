@@ -13,6 +13,6 @@ public final class SharedLimits {
     }
 
     public static SnapshotSlots snapshotSlots(RunningNode<?> node) {
-        return node.host().snapshotSlots;
+        return node.host().sharedSnapshots.slots();
     }
 }

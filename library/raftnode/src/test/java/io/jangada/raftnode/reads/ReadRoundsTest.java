@@ -4,26 +4,17 @@ package io.jangada.raftnode.reads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
-import io.jangada.raft.RaftConfig;
-import io.jangada.raft.RawNode;
 import io.jangada.raft.ReadState;
-import io.jangada.raft.Ready;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.ConfState;
-import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Node;
-import io.jangada.raft.node.NodeLimits;
-import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.apply.AppliedIndex;
-import java.util.ArrayDeque;
+import io.jangada.raftnode.group.AppliedIndex;
+import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.group.GroupEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Rounds of reads at a follower: what it asks its leader, and which answers it takes. */
@@ -32,15 +23,11 @@ class ReadRoundsTest {
     private static final int READS_MAX = 10;
     private static final long APPLIED = 5;
 
-    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final List<GroupEvent> posted = new ArrayList<>();
     private final List<Bytes> asked = new ArrayList<>();
     private final List<Long> confirmed = new ArrayList<>();
-    private final Node node = new Node(new RawNode(RaftConfig
-            .builder(1, MemoryStorage.withConfState(ConfState.ofVoters(List.of(1L, 2L, 3L))),
-                    new Random(1))
-            .asyncStorageWrites(true).build()), tasks::add, NodeLimits.DEFAULT, this::take);
     private final Set<AppliedIndex.Waiter> waiting = new HashSet<>();
-    private final ReadRounds rounds = new ReadRounds(node, tasks::add, new AppliedIndex() {
+    private final ReadRounds rounds = new ReadRounds(posted::add, this::take, new AppliedIndex() {
         @Override
         public long index() {
             return APPLIED;
@@ -58,24 +45,14 @@ class ReadRoundsTest {
         }
     }, 77, READS_MAX, RETRY_TICKS);
 
-    private void take(Ready ready) {
-        for (Message message : ready.messages()) {
-            if (message instanceof Message.ReadIndexRequest read) {
-                asked.add(read.context());
-            }
-        }
+    private void take(GroupEffect effect) {
+        asked.add(((GroupEffect.ReadIndex) effect).context());
     }
 
     private void run() {
-        while (!tasks.isEmpty()) {
-            tasks.remove().run();
+        while (posted.remove(new GroupEvent.ReadsQueued())) {
+            rounds.begin();
         }
-    }
-
-    @BeforeEach
-    void follow() {
-        node.step(new Message.Heartbeat(2, 1, 1, 0, 0));
-        run();
     }
 
     private void begin(CompletableFuture<ReadResult> read, boolean needsApplyLoop) {

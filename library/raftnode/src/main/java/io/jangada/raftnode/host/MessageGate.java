@@ -1,0 +1,87 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.network.SnapshotOffer;
+import io.jangada.network.SnapshotSink;
+import io.jangada.raft.DropReason;
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Decides on the network's threads which Raft messages and snapshots reach a group. So those that it drops take no memory. Thread-safe. */
+public record MessageGate(RunningNode<?> node) {
+    /** The entries of all groups that may wait for the disk. One group stays below this, if its leader has the same heap. */
+    private static final long WAITING_BYTES_MAX = Math.min(256L << 20,
+            Runtime.getRuntime().maxMemory() / 8);
+
+    /** Takes a message from a peer. Returns false if it is dropped. */
+    public boolean receive(Message message) {
+        node.timeline.received(message);
+        node.sleep.received(message);
+        if (message instanceof Message.AppendRequest append) {
+            node.peers.leaderCommitted(append.commit());
+        }
+        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
+                && node.host.writer.waitingBytes() > WAITING_BYTES_MAX) {
+            // A leader's window limits only its own group. The leader sends the entries again.
+            return false;
+        }
+        if (message instanceof Message.Propose proposed && !isKnown(proposed)) {
+            // If this entry came into the log, every member would stop, again after each restart.
+            return false;
+        }
+        if (message instanceof Message.Propose proposed
+                && node.group.leads()) {
+            Optional<DropReason> refusal = node.group.status().refusal();
+            if (refusal.isPresent()) {
+                return node.proposals.forwarded().refuseCommands(proposed, refusal.get())
+                        .map(this::post)
+                        .orElse(true);
+            }
+        }
+        // Snapshots arrive with their file, through a sink. Without the file, they are useless.
+        return !(message instanceof Message.InstallSnapshot) && post(message);
+    }
+
+    private boolean post(Message message) {
+        return node.loop.post(new GroupEvent.Received(message));
+    }
+
+    private static boolean isKnown(Message.Propose proposed) {
+        return proposed.entries().stream().allMatch(entry -> {
+            Bytes sealed = entry.type() == EntryType.NORMAL
+                    ? entry.data()
+                    : ConfChangeCodec.decode(entry.type(), entry.data()).map(ConfChange::context)
+                            .orElse(Bytes.EMPTY); // The core drops changes that it cannot read.
+            return sealed.isEmpty() || Envelope.isSealed(sealed);
+        });
+    }
+
+    /**
+     * Returns where the network writes a snapshot that {@code from} offers; empty to refuse it. May
+     * block. Members of earlier versions sometimes send snapshots on behalf of the leader.
+     */
+    Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
+        Message.InstallSnapshot header = offer.header();
+        boolean maySend = header.from() == from || node.group.members().contains(from);
+        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend
+                || node.recovery.votingRight().isOnItsOwn()
+                || node.recovery.fence().incoming(header) == null) {
+            return Optional.empty();
+        }
+        node.timeline.received(header);
+        if (header.snapshot().index() <= node.applier.index()) {
+            // The core answers with the end of its log. Without that, the leader would send the
+            // snapshot again.
+            post(header);
+            return Optional.empty();
+        }
+        return Optional.of(node.snapshots.receive(offer));
+    }
+}

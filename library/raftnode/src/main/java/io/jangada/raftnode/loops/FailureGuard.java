@@ -1,0 +1,24 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.loops;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Runs a group's task on a loop that all groups share. If the task throws, this group stops, and the loop continues. Immutable. */
+public record FailureGuard(BooleanSupplier isStopped, Consumer<Exception> failed) {
+    void runUnlessStopped(Runnable task) {
+        if (!isStopped.getAsBoolean()) {
+            run(task);
+        }
+    }
+
+    public void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException unexpected) { // The group stops on this member, and its data stays.
+            failed.accept(unexpected);
+        } catch (StackOverflowError | LinkageError | AssertionError own) {
+            failed.accept(new IllegalStateException("an error in the group's own code", own));
+        }
+    }
+}

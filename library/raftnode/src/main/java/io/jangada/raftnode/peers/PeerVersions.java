@@ -1,0 +1,37 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.peers;
+
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
+import java.util.Set;
+
+/** Knows the versions of the members' programs: see {@code RaftHostBuilder.version}. Thread-safe: it only reads. */
+public final class PeerVersions {
+    private final int own;
+    private final Peers peers;
+
+    public PeerVersions(int own, Peers peers) {
+        this.own = own;
+        this.peers = peers;
+    }
+
+    public int own() {
+        return own;
+    }
+
+    /** The version of {@code peer}; 0 if it has not introduced itself. */
+    public int of(long peer) {
+        Introduction last = peers.introduction(peer);
+        return last == null ? 0 : last.programVersion();
+    }
+
+    /** The lowest version among {@code members}. A member that has not introduced itself counts as version 1. */
+    public int lowest(Set<Long> members) {
+        int lowest = own;
+        for (long member : members) {
+            if (member != peers.memberId()) {
+                lowest = Math.min(lowest, Math.max(1, of(member)));
+            }
+        }
+        return lowest;
+    }
+}

@@ -1,0 +1,128 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.proposals;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.group.GroupPart;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.peers.PeerClocks;
+import io.jangada.raftnode.sessions.OpenCalls;
+import io.jangada.raftnode.sessions.SessionClock;
+import io.jangada.raftnode.sessions.SessionCommand;
+import io.jangada.raftnode.sessions.SessionSearch;
+import io.jangada.raftnode.sessions.SessionSetup;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes the commands of sessions. It checks this member's clock, and puts the limits of the sessions into the log.
+ * Thread-safe, except the methods of a {@link GroupPart}.
+ *
+ * @param <R> the result of a command
+ */
+public final class SessionProposals<R> implements GroupPart {
+    private static final Logger LOGGER = Loggers.named("RaftNode");
+    /** No session has this ID, and the table's time never goes back. */
+    private static final SessionCommand NO_EFFECT = new SessionCommand.Renew(0, 0);
+
+    private final Group group;
+    private final Proposals<R> proposals;
+    private final SessionClock clock;
+    private final @Nullable SessionSetup sessions;
+    private long owingTicks;
+    private boolean hasWarned;
+
+    /** @param sessions null if the state machine has none */
+    public SessionProposals(Group group, Proposals<R> proposals,
+            @Nullable SessionSetup sessions, PeerClocks clocks, LogLevels levels) {
+        this.group = group;
+        this.proposals = proposals;
+        clock = new SessionClock(group.id(), group.memberId(),
+                limit -> clocks.isOwnAhead(group.members(), limit),
+                sessions == null ? Duration.ZERO : sessions.limits().idleMax(), levels);
+        this.sessions = sessions;
+    }
+
+    /** Opens a session at the time {@code millis}, and makes this member's limits those of the group. */
+    public CompletableFuture<ProposalResult<R>> open(long millis) {
+        return sessions == null
+                ? CompletableFuture.failedFuture(SessionSearch.hidden())
+                : unlessAhead(withLimits(new SessionCommand.Open(millis)), 1);
+    }
+
+    /** Proposes a call or a renewal. The limits go first, unless this member knows that the log has some. */
+    public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version) {
+        if (sessions == null || sessions.hasLoggedLimits() || command.size() > commandBytesMax()) {
+            return unlessAhead(command, version);
+        }
+        return proposeLimits().thenCompose(result -> switch (result) {
+            case ProposalResult.Applied<R> ignored -> unlessAhead(command, version);
+            case ProposalResult.Refused<R> refused -> CompletableFuture.completedFuture(refused);
+            case ProposalResult.Unknown<R> ignored ->
+                proposals.refuse(command, DropReason.NO_ANSWER);
+        });
+    }
+
+    private CompletableFuture<ProposalResult<R>> unlessAhead(Bytes command, int version) {
+        return clock.isFarAhead()
+                ? proposals.refuse(command, DropReason.CLOCK_AHEAD)
+                : proposals.propose(command, version, 0);
+    }
+
+    private CompletableFuture<ProposalResult<R>> proposeLimits() {
+        return proposals.propose(withLimits(NO_EFFECT), 1, 0);
+    }
+
+    private Bytes withLimits(SessionCommand command) {
+        return new SessionCommand.WithLimits(command, requireNonNull(sessions).limits()).encode();
+    }
+
+    /** The size of the largest encoded {@link SessionCommand}. */
+    public int commandBytesMax() {
+        return group.config().limits().proposalBytesMax()
+                - (sessions != null && sessions.isAdded() ? SessionSetup.MARK.size() : 0);
+    }
+
+    /** See {@link OpenCalls#firstNumber}. */
+    public long firstCallNumber() {
+        return OpenCalls.firstNumber(proposals.nextSequence());
+    }
+
+    /** Logs the limits for a table that release 11432c9b has written. */
+    @Override
+    public void tick(long nowTick) {
+        if (sessions != null && sessions.hasExpiredByConfiguration() && !hasWarned) {
+            hasWarned = true;
+            LOGGER.log(group.level(Level.WARNING, "calls of an earlier release have expired"),
+                    "calls of an earlier release have expired by the configured "
+                            + sessions.limits()
+                            + ": if that release ran with other limits, this member lacks calls; then set those limits again."
+                            + " Keep its data, unless the other members are a majority and none of them has run with the wrong limits:"
+                            + " then they repair it after RaftHost.discard and a start with GroupStart.JOIN and an empty state machine group="
+                            + group.id());
+        }
+        // The first attempt waits too: this member may still find limits in the entries that it has missed.
+        long timeoutTicks = group.config().electionTimeoutTicks();
+        owingTicks = owesLimits() ? owingTicks + 1 : 0;
+        if (owingTicks % (10 * timeoutTicks) == timeoutTicks) {
+            CompletableFuture<?> unusedEnd = proposeLimits();
+        }
+    }
+
+    private boolean owesLimits() {
+        return sessions != null && sessions.lacksLoggedLimits() && group.status().leader() != 0;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return !owesLimits();
+    }
+}

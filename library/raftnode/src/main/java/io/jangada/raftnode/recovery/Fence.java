@@ -1,0 +1,176 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.EntryType;
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.SupersededException;
+import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Lineage;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the messages of other {@linkplain Generations generations} away from a group. A member with a log accepts only its own range of
+ * terms. A member without a log moves on to any later range, until it hears a leader. Two kinds of members have lost data, and
+ * follow a leader of another range:
+ *
+ * <ul>
+ * <li>One that has no entry yet moves on to a later range. It has lost its generation too, and has begun the first one again.
+ * <li>One that has destroyed a generation without a campaign moves back. It had begun that generation by mistake.
+ * </ul>
+ *
+ * <p>After a recovery in place, no member takes a message of a generation that the {@link Lineage} has ended. A member with entries of such
+ * a generation stops, and keeps them.
+ *
+ * <p>Two messages have no term. Beyond range 0, a forwarded proposal carries the range as an extra first entry, its <em>stamp</em>. A
+ * forwarded read passes: it changes nothing, and its answer has a term.
+ *
+ * <p>Thread-safe: one lock, which the messages of a settled range do not take.
+ */
+public final class Fence {
+    private static final Logger LOGGER = Loggers.named("membership.Fence");
+    /** No command begins with this byte, so a member of range 0 drops a stamped proposal as one of an unknown format. */
+    private static final int STAMP_FORMAT = 0;
+
+    private final Group group;
+    private final BooleanSupplier hasLostAll;
+    /* Written under the lock, read by any thread. */
+    private volatile int range;
+    private volatile boolean isSettled;
+    private volatile Lineage lineage = Lineage.NONE;
+    private volatile int rangeMin;
+    private boolean mayGoBack;
+    private boolean hasWarned;
+
+    /**
+     * For a group that starts with {@code storedTerm} on its disk. If its own term is lower, it may go back.
+     *
+     * @param hasLostAll whether this member has recorded a loss, and its log is that of a new, empty group; thread-safe
+     */
+    public Fence(Group group, long storedTerm, BooleanSupplier hasLostAll) {
+        this.group = group;
+        this.hasLostAll = hasLostAll;
+        range = Generations.range(storedTerm);
+        mayGoBack = group.status().term() < storedTerm;
+        isSettled = group.status().membership().isKnown();
+    }
+
+    /** Takes the lineage from the host's record. Calls may overtake each other. */
+    public synchronized void follow(Lineage known) {
+        lineage = lineage.merge(known);
+        rangeMin = lineage.rangeMin();
+    }
+
+    /**
+     * Why a member whose log ends at {@code last} must stop. One without entries may run on, since it hears only a valid generation. But an
+     * only voter needs no messages to serve.
+     */
+    public Optional<SupersededException> verdict(EntryId last) {
+        if (Generations.range(last.term()) >= rangeMin || last.index() == 0
+                || (Generations.isEmptyStart(last)
+                        && !OnlyVoter.is(group.memberId(), group.status().confState()))) {
+            return Optional.empty();
+        }
+        Lineage known = lineage;
+        return Optional.of(known.hasRivals()
+                ? new SupersededException(group.id(),
+                        known.standing().stream().map(Lineage.Recovery::generation).toList())
+                : new SupersededException(group.id(), known.newest()));
+    }
+
+    /** Whether a recovery has begun this member's generation or a later one. The configured members then need not have the group. */
+    public boolean followsRecovery() {
+        return lineage.reaches(group.status().term());
+    }
+
+    /** Explains why a member whose log ends at {@code last} has begun no group, if a recovery is the reason. */
+    public Optional<String> explainWait(EntryId last) {
+        Lineage known = lineage;
+        if (group.config().start() != GroupStart.NEW || known.admits(last.term())) {
+            return Optional.empty();
+        }
+        return Optional.of("the group was recovered as " + known.standing()
+                + ", so GroupStart.NEW begins no other one. This member has no"
+                + " entries: "
+                + (last.index() == 0
+                        ? ""
+                        : "unless a leader repairs it, destroy the group here, start it again, and ")
+                + "let the leader add it. If you have destroyed the group on all hosts and want an empty one, stop it and call RaftHost.create with"
+                + " generation " + (known.newest() + 1));
+    }
+
+    /** Returns {@code message} as the peer must get it. */
+    public Message outgoing(Message message) {
+        if (!(message instanceof Message.Propose proposed) || range == 0) {
+            return message;
+        }
+        List<Entry> entries = new ArrayList<>(proposed.entries().size() + 1);
+        entries.add(stamp());
+        entries.addAll(proposed.entries());
+        return new Message.Propose(proposed.from(), proposed.to(), entries);
+    }
+
+    /** Returns {@code message} as the group must get it; null if it belongs to another range. */
+    public @Nullable Message incoming(Message message) {
+        if (message instanceof Message.Propose proposed && range != 0) {
+            List<Entry> entries = proposed.entries();
+            return entries.size() > 1 && entries.getFirst().equals(stamp())
+                    ? new Message.Propose(proposed.from(), proposed.to(),
+                            entries.subList(1, entries.size()))
+                    : null;
+        }
+        if (message.term() != 0 && Generations.range(message.term()) < rangeMin) {
+            return null;
+        }
+        return message.term() == 0 || (isSettled && isOwn(message.term())) || maybeMoveOn(message)
+                ? message
+                : null;
+    }
+
+    /** Whether {@code term} is in this member's range. */
+    public boolean isOwn(long term) {
+        return Generations.range(term) == range;
+    }
+
+    private Entry stamp() {
+        return new Entry(0, 0, EntryType.NORMAL,
+                new FieldWriter().int8(STAMP_FORMAT).int32(range).toBytes());
+    }
+
+    /** Returns whether {@code message} is in this member's range afterwards. */
+    private synchronized boolean maybeMoveOn(Message message) {
+        int sent = Generations.range(message.term());
+        boolean isFromLeader = message instanceof Message.Heartbeat
+                || message instanceof Message.AppendRequest
+                || message instanceof Message.InstallSnapshot;
+        boolean follows = sent >= range
+                ? !isSettled || (isFromLeader && hasLostAll.getAsBoolean())
+                : isFromLeader && mayGoBack;
+        if (follows && Generations.of(message.term()) <= Generations.MAX) {
+            range = sent;
+            isSettled = isFromLeader;
+            mayGoBack = false;
+        } else if (sent != range && !hasWarned) {
+            hasWarned = true;
+            LOGGER.log(group.level(Level.WARNING, "a peer has another generation"),
+                    "peer " + Long.toHexString(message.from()) + " has "
+                            + Generations.describe(sent)
+                            + " and this member has " + Generations.describe(range)
+                            + ", so they ignore each other: where the group is outdated, export it,"
+                            + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
+        }
+        return sent == range;
+    }
+}
