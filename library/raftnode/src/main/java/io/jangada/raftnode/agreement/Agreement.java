@@ -59,8 +59,11 @@ public final class Agreement {
         this.file = file;
     }
 
-    /** Reads the file of a log that begins after {@code mark}, and returns whether there is one. Blocks. Throws as {@link #check} does. */
-    public synchronized boolean load(EntryId mark) throws IOException {
+    /**
+     * Reads the file of a log that begins after {@code mark}, and returns whether there is one. Call it before another thread gets this
+     * object. Blocks. Throws as {@link #check} does.
+     */
+    public boolean load(EntryId mark) throws IOException {
         Optional<Stamp> stored = file.read(mark);
         stored.ifPresent(stamp -> {
             accept(stamp);

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.agreement;
 
+import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
+
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -13,7 +15,6 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Keeps a group's {@link Agreement} for the entries that a snapshot has replaced. The file has a magic number, which includes its version,
@@ -37,7 +38,8 @@ public record AgreementFile(Disk disk, Path directory, long group) {
                 file.read(all, 0);
             }
         }
-        if (all.rewind().getInt() != MAGIC || all.getInt(CONTENT_BYTES) != checksum(all)) {
+        if (all.rewind().getInt() != MAGIC
+                || all.getInt(CONTENT_BYTES) != checksum(all.slice(0, CONTENT_BYTES))) {
             LOGGER.log(Level.WARNING, "the record of a group's version is damaged, and not used:"
                     + " the next snapshot replaces it file=" + path());
             return Optional.empty();
@@ -51,7 +53,7 @@ public record AgreementFile(Disk disk, Path directory, long group) {
     void write(EntryId at, Stamp stamp) throws IOException {
         ByteBuffer all = ByteBuffer.allocate(BYTES).putInt(MAGIC).putLong(group)
                 .putInt(Generations.range(at.term())).putLong(stamp.id());
-        all.putInt(checksum(all)).flip();
+        all.putInt(checksum(all.slice(0, CONTENT_BYTES))).flip();
         disk.createDirectories(directory);
         disk.delete(temporary());
         try (DiskFile file = disk.create(temporary())) {
@@ -77,11 +79,5 @@ public record AgreementFile(Disk disk, Path directory, long group) {
 
     private Path temporary() {
         return directory.resolve(Long.toHexString(group) + ".agreed.tmp");
-    }
-
-    private static int checksum(ByteBuffer all) {
-        CRC32C crc = new CRC32C();
-        crc.update(all.slice(0, CONTENT_BYTES));
-        return (int) crc.getValue();
     }
 }

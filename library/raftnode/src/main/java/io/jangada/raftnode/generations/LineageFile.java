@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.generations;
 
+import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.wire.internal.FieldReader;
@@ -14,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
 
 /**
  * The file of the {@link ValidGenerations}. Its two halves are equal, and each has a CRC-32C, so one may be damaged. A host that knows of no
@@ -95,11 +96,5 @@ record LineageFile(Disk disk, Path directory, WalIdentity owner) {
             throw new IOException(path() + " takes " + bytes + " bytes, above " + BYTES_MAX);
         }
         return (int) bytes;
-    }
-
-    private static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        return (int) crc.getValue();
     }
 }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
+import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -17,12 +19,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * Keeps the peers' terms and commit indexes if the {@link MemberRecord} has no room for all. It has a CRC-32C, a version, the run that wrote
  * it, and the logs. Without this file, the member is a witness for fewer groups, so a failure is only logged. Thread-safe: one lock, held
- * while it writes.
+ * while it writes. The host reads the file only before the first write.
  */
 final class PeerLogsFile {
     static final String NAME = "peer-logs";
@@ -42,7 +43,7 @@ final class PeerLogsFile {
     }
 
     /** The logs by peer. Empty if the file is missing or unreadable, or if {@code record} does not remember the run that wrote it. */
-    synchronized Map<Long, Map<Long, EntryId>> read(MemberRecord record) {
+    Map<Long, Map<Long, EntryId>> read(MemberRecord record) {
         try {
             if (!disk.exists(path)) {
                 return Map.of();
@@ -69,7 +70,7 @@ final class PeerLogsFile {
             FieldReader in = new FieldReader(Bytes.copyOf(all.flip()));
             int expected = in.int32();
             Bytes content = in.rest();
-            if (checksum(content) != expected) {
+            if (checksum(content.asByteBuffer()) != expected) {
                 throw new IOException("its checksum is wrong");
             }
             return content;
@@ -82,7 +83,8 @@ final class PeerLogsFile {
         run.write(out);
         Bytes content = out.map(logs.get(), groups -> out.map(groups, out::entryId)).toBytes();
         try {
-            replace(new FieldWriter().int32(checksum(content)).bytes(content).toBytes());
+            replace(new FieldWriter().int32(checksum(content.asByteBuffer())).bytes(content)
+                    .toBytes());
             hasFailed = false;
         } catch (IOException e) {
             LOGGER.log(hasFailed ? Level.DEBUG : Level.WARNING, "{0} is not written: {1}", path,
@@ -108,11 +110,5 @@ final class PeerLogsFile {
         }
         disk.rename(temporary, path);
         disk.syncDirectory(Objects.requireNonNull(path.getParent()));
-    }
-
-    private static int checksum(Bytes content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content.asByteBuffer());
-        return (int) crc.getValue();
     }
 }

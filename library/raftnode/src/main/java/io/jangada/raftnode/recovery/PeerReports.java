@@ -187,10 +187,6 @@ final class PeerReports {
         return Optional.of(new MemberRecord.Logs(run, Maps.first(settled, MemberRecord.LOGS_MAX)));
     }
 
-    synchronized int settledCount() {
-        return settled.size();
-    }
-
     synchronized Map<Long, EntryId> settled() {
         return new HashMap<>(settled);
     }

@@ -221,8 +221,8 @@ public final class PromiseLedger {
 
     private void saveRemainingLogs() {
         MemberRecord record = file.saved();
-        record.logs.forEach((peer, logs) -> usesLogsFile |= of(peer)
-                .settledCount() > MemberRecord.LOGS_MAX / record.logs.size());
+        record.logs.forEach((peer, logs) -> usesLogsFile = usesLogsFile
+                || of(peer).settled().size() > MemberRecord.LOGS_MAX / record.logs.size());
         if (usesLogsFile) {
             fileWork
                     .execute(() -> logsFile.write(record.run(), () -> record.logs.keySet().stream()
