@@ -24,17 +24,15 @@ public final class GroupClock implements SuspendableClock {
      */
     private static final long DIFFERENCE_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
+    private record Seen(long suspensions, long differenceNanos) {}
+
     private final Clock clock;
-    /*
-     * Writers hold the lock and write the number of suspensions first. Any thread reads, and reads
-     * that number last.
-     */
-    private volatile long suspensions;
-    private volatile long differenceNanos;
+    /** Written under the lock, read by any thread. */
+    private volatile Seen seen;
 
     public GroupClock(Clock clock) {
         this.clock = clock;
-        differenceNanos = clock.wallNanos() - clock.nanos();
+        seen = new Seen(0, clock.wallNanos() - clock.nanos());
     }
 
     /** The current time. Afterwards, {@link #suspensions} is up to date. */
@@ -58,17 +56,16 @@ public final class GroupClock implements SuspendableClock {
 
     @Override
     public long suspensions() {
-        return suspensions;
+        return seen.suspensions();
     }
 
     private boolean isAnother(long difference) {
-        return Math.abs(difference - differenceNanos) > DIFFERENCE_NANOS_MAX;
+        return Math.abs(difference - seen.differenceNanos()) > DIFFERENCE_NANOS_MAX;
     }
 
     private synchronized void suspended(long difference) {
         if (isAnother(difference)) {
-            suspensions++;
-            differenceNanos = difference;
+            seen = new Seen(suspensions() + 1, difference);
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * out. So the loss covers each group on the disk, and each group that begins here later. Two things prove that a group is new: its
  * creator {@linkplain #declareNew says so}, or a parent without a loss {@linkplain #split splits}.
  *
- * <p>Thread-safe: a concurrent set, and flags that only turn on.
+ * <p>Thread-safe: a concurrent set, and a value that only rises.
  */
 public final class LossScope {
     private static final Logger LOGGER = System.getLogger(LossScope.class.getName());
@@ -34,9 +34,12 @@ public final class LossScope {
     /** The groups that did not exist before this run. */
     private final Set<Long> newGroups = ConcurrentHashMap.newKeySet();
 
-    /* Written by the thread that opens the host and by the node loop, read by any thread. */
-    private volatile boolean hasEverLostData;
-    private volatile boolean isLossOfThisRun;
+    /** Written by the thread that opens the host and then by the node loop, read by any thread. */
+    private volatile Found lastLoss = Found.NEVER;
+
+    private enum Found {
+        NEVER, EARLIER, IN_THIS_RUN
+    }
 
     /**
      * @param stored the groups in this host's log
@@ -54,8 +57,9 @@ public final class LossScope {
     /** Reads what the disk says of earlier losses. Called once, before any group starts. Blocks. */
     public void open(boolean logIsLost) throws IOException {
         boolean isMarked = mark.isSet();
-        hasEverLostData = isMarked || logIsLost || mark.isLogSetAside()
+        boolean hasEverLostData = isMarked || logIsLost || mark.isLogSetAside()
                 || !file.saved().lostRuns.isEmpty();
+        lastLoss = hasEverLostData ? Found.EARLIER : Found.NEVER;
         if (hasEverLostData && !isMarked) {
             restoreWithdrawnLosses();
             file.update(record -> {}, this::setMark);
@@ -79,7 +83,7 @@ public final class LossScope {
 
     /** Whether this run has found a loss that covers {@code group}, which has not recovered since. */
     public boolean covers(long group) {
-        return isLossOfThisRun && !isCleared(group);
+        return lastLoss == Found.IN_THIS_RUN && !isCleared(group);
     }
 
     private boolean isCleared(long group) {
@@ -88,8 +92,7 @@ public final class LossScope {
 
     /** Called when a peer names a run that the disk does not remember. That run may have written to any group. */
     void coverAllGroups() {
-        hasEverLostData = true;
-        isLossOfThisRun = true;
+        lastLoss = Found.IN_THIS_RUN;
     }
 
     /** Stores the lost {@code run}, together with a loss for each group on the disk. Those that have {@code started} record their own. */
@@ -123,7 +126,7 @@ public final class LossScope {
 
     /** Called before {@code group} begins or joins without a log. */
     public void begin(long group) {
-        if (hasEverLostData && !newGroups.contains(group)) {
+        if (lastLoss != Found.NEVER && !newGroups.contains(group)) {
             file.add(group);
         }
     }

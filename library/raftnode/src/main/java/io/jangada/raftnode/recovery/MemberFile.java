@@ -40,9 +40,10 @@ public final class MemberFile implements Losses {
     private final Set<Long> recovered = ConcurrentHashMap.newKeySet();
     /** The changes that wait for the WAL loop. They share one write. */
     private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
-    /* Written by the WAL loop, read by any thread. */
-    private volatile MemberRecord saved;
-    private volatile boolean isFull;
+    /** Written by the WAL loop, read by any thread. */
+    private volatile OnDisk disk;
+
+    private record OnDisk(MemberRecord saved, boolean isFull) {}
 
     /**
      * Reads the record and adds a new run. Blocks until that is durable. The caller holds the directory's lock, and closes {@code file}.
@@ -63,7 +64,7 @@ public final class MemberFile implements Losses {
         }
         next.addRun(nonce);
         file.write(next.encode());
-        saved = new MemberRecord(next.encode());
+        disk = new OnDisk(new MemberRecord(next.encode()), false);
         lost.addAll(next.losses.keySet());
     }
 
@@ -85,12 +86,12 @@ public final class MemberFile implements Losses {
 
     /** The record as it is on the disk. Callers must not change it. */
     public MemberRecord saved() {
-        return saved;
+        return disk.saved();
     }
 
     /** Whether changes wait for room on the disk. Meanwhile, callers skip the changes that they can repeat later. */
     boolean isFull() {
-        return isFull;
+        return disk.isFull();
     }
 
     /** Changes the record; {@code then} runs on the node loop once the change is durable. */
@@ -109,7 +110,7 @@ public final class MemberFile implements Losses {
         for (Runnable change = changes.poll(); change != null; change = changes.poll()) {
             change.run();
         }
-        if (!isFull) { // On a full disk, a retry is already scheduled.
+        if (!isFull()) { // On a full disk, a retry is already scheduled.
             save();
         }
     }
@@ -117,13 +118,12 @@ public final class MemberFile implements Losses {
     private void save() {
         try {
             write();
-            isFull = false;
             waiting.forEach(nodeLoop::execute);
             waiting.clear();
         } catch (DiskFullException noRoom) {
-            LOGGER.log(isFull ? Level.DEBUG : Level.WARNING,
+            LOGGER.log(isFull() ? Level.DEBUG : Level.WARNING,
                     "what this member remembers of runs waits for room: " + noRoom.getMessage());
-            isFull = true;
+            disk = new OnDisk(saved(), true);
             walLoop.schedule(this::save, RETRY_NANOS);
         } catch (IOException e) {
             failed.accept(e);
@@ -132,15 +132,15 @@ public final class MemberFile implements Losses {
 
     private void write() throws IOException {
         Bytes content = next.encode();
-        if (isFull || !file.content().orElse(Bytes.EMPTY).equals(content)) {
+        if (isFull() || !file.content().orElse(Bytes.EMPTY).equals(content)) {
             file.write(content);
-            saved = new MemberRecord(content);
+            disk = new OnDisk(new MemberRecord(content), false);
         }
     }
 
     /** Whether the record has no room for a further loss. After a restart, any group may then have one. */
     boolean mayLackLosses() {
-        return saved.losses.size() == MemberRecord.LOSSES_MAX;
+        return saved().losses.size() == MemberRecord.LOSSES_MAX;
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class MemberFile implements Losses {
 
     @Override
     public boolean isQueued(long group) {
-        Map<Long, Boolean> recorded = saved.losses;
+        Map<Long, Boolean> recorded = saved().losses;
         return recorded.size() == MemberRecord.LOSSES_MAX && has(group)
                 && !recorded.containsKey(group);
     }

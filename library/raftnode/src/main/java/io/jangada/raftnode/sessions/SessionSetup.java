@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A group that has added its sessions later keeps its other commands bare. The commands of sessions, and snapshots with a table, then
  * begin with {@link #MARK}. So each entry tells by itself how to apply it.
  *
- * <p>Thread-safe: the thread that calls the state machine writes the volatile fields, and any thread reads them.
+ * <p>Thread-safe: the thread that calls the state machine publishes the facts, and any thread reads them.
  */
 public final class SessionSetup {
     public static final Bytes MARK = new FieldWriter().int64(SessionCommand.MAGIC).toBytes();
 
     private final SessionLimits limits;
     private final int addedVersion;
-    private volatile boolean isHosted;
-    private volatile boolean isUsed;
-    private volatile boolean hasLoggedLimits;
-    private volatile long configuredToIndex;
-    private volatile boolean hasExpiredByConfiguration;
+    /** Set by the thread that starts the group, before it passes the state machine to another thread. */
+    private boolean isHosted;
+    private volatile Facts facts = new Facts(false, false, 0, false);
+
+    private record Facts(boolean isUsed, boolean hasLoggedLimits, long configuredToIndex,
+            boolean hasExpiredByConfiguration) {}
 
     /** @param addedVersion the version of the program that has added the sessions; 0 if the group has begun with them */
     public SessionSetup(SessionLimits limits, int addedVersion) {
@@ -62,41 +63,43 @@ public final class SessionSetup {
 
     /** Publishes the facts about {@code table}. */
     public void publish(SessionTable table) {
-        hasLoggedLimits = table.hasLoggedLimits();
-        isUsed = table.isUsed();
+        if (table.isUsed() != isUsed() || table.hasLoggedLimits() != hasLoggedLimits()) {
+            facts = new Facts(table.isUsed(), table.hasLoggedLimits(), configuredToIndex(),
+                    hasExpiredByConfiguration());
+        }
     }
 
     public boolean isUsed() {
-        return isUsed;
+        return facts.isUsed();
     }
 
     public boolean hasLoggedLimits() {
-        return hasLoggedLimits;
+        return facts.hasLoggedLimits();
     }
 
     /** Whether the table has sessions, but has applied no entry with limits. Its stored form may then differ from the other members'. */
     public boolean lacksLoggedLimits() {
-        return isUsed && !hasLoggedLimits;
+        return isUsed() && !hasLoggedLimits();
     }
 
     /** Records that a replay of the entries up to {@code index} would depend on the configured limits. */
     public void configuredTo(long index) {
-        configuredToIndex = index;
+        facts = new Facts(isUsed(), hasLoggedLimits(), index, hasExpiredByConfiguration());
     }
 
     public long configuredToIndex() {
-        return configuredToIndex;
+        return facts.configuredToIndex();
     }
 
     /** Records that {@code table} has found the session of a call expired. */
     public void expiredIn(SessionTable table) {
-        if (!table.hasLoggedLimits() && configuredToIndex > 0) {
-            hasExpiredByConfiguration = true;
+        if (!table.hasLoggedLimits() && configuredToIndex() > 0) {
+            facts = new Facts(isUsed(), hasLoggedLimits(), configuredToIndex(), true);
         }
     }
 
     public boolean hasExpiredByConfiguration() {
-        return hasExpiredByConfiguration;
+        return facts.hasExpiredByConfiguration();
     }
 
     public static boolean isMarked(Bytes logged) {

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the log of a host. It takes everything that waits, from all groups, writes it, forces the
  * log once (group commit), and notifies each group. Any thread may submit; all else belongs to the
- * WAL loop.
+ * WAL loop, which publishes its {@link Status}.
  *
  * <p>If there is no room for another segment, it tells the groups that the disk is full, and they
  * refuse proposals. Half a segment is then left for votes, marks, changes of membership and earlier
@@ -69,6 +70,9 @@ public final class WalWriter {
 
     private record BeginJob(long group, SnapshotMark mark, HardState hardState) implements Job {}
 
+    private record Status(boolean hasGroups, boolean isWritable, boolean isOverLimit,
+            long forceCount, OptionalLong forceBegunNanos) {}
+
     private final Wal wal;
     private final EventLoop loop;
     private final Instruments instruments;
@@ -87,20 +91,18 @@ public final class WalWriter {
     /** Whether the log can write nothing. */
     private boolean full;
     private boolean isRoomCheckDue;
-    /** Whether there is no room for another segment. Written by the WAL loop, read by any thread. */
-    private volatile boolean low;
+    /** Whether there is no room for another segment. */
+    private boolean low;
     /** All groups that use this log, with the last hard state of each. */
     private final Map<WalClient, HardState> clients = new LinkedHashMap<>();
     private final Map<Long, WalClient> clientsByGroup = new HashMap<>();
-    /** Written by the WAL loop, read by any thread. */
-    private volatile @Nullable Exception failure;
+    private @Nullable Exception failure;
     private long forceCount;
+    private OptionalLong forceBegunNanos = OptionalLong.empty();
+    private boolean isOverLimit;
+    private boolean hasGroups;
     /** Written by the WAL loop, read by any thread. */
-    private volatile boolean forcing;
-    private volatile long forceBegunNanos;
-    private volatile long forces;
-    private volatile boolean isOverLimit;
-    private volatile boolean hasGroups;
+    private volatile Status status;
     /** The groups whose unreadable entries keep the log above its limit. Written by the WAL loop, read by any thread. */
     private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
 
@@ -116,11 +118,13 @@ public final class WalWriter {
         this.loop = loop;
         this.instruments = instruments;
         hasGroups = wal.groups().stream().anyMatch(group -> !group.hardState().isEmpty());
+        publish();
     }
 
     /** The duration of the current force so far; 0 if there is none. Any thread. */
     public long forcingNanos() {
-        return forcing ? Math.max(0, instruments.begin() - forceBegunNanos) : 0;
+        OptionalLong begun = status.forceBegunNanos();
+        return begun.isEmpty() ? 0 : Math.max(0, instruments.begin() - begun.getAsLong());
     }
 
     /** What the log durably has of {@code group}. Any thread. */
@@ -140,7 +144,7 @@ public final class WalWriter {
 
     /** Whether the closed segments are larger than their limit. Any thread. */
     public boolean isOverLimit() {
-        return isOverLimit;
+        return status.isOverLimit();
     }
 
     /** The explanation for the operator, if unreadable entries of {@code group} keep the log above its limit. Any thread. */
@@ -160,7 +164,7 @@ public final class WalWriter {
 
     /** The number of forces. */
     public long forces() {
-        return forces;
+        return status.forceCount();
     }
 
     /**
@@ -233,7 +237,7 @@ public final class WalWriter {
 
     /** Whether the log had a group when it was opened, or {@link #writeNow} has written one since. Any thread. */
     public boolean hasGroups() {
-        return hasGroups;
+        return status.hasGroups();
     }
 
     /**
@@ -242,7 +246,7 @@ public final class WalWriter {
      * @return false if the log has failed or lacks room; nothing is queued then
      */
     public boolean maybeBegin(long group, SnapshotMark mark, HardState hardState) {
-        if (low || failure != null) {
+        if (!status.isWritable()) {
             return false;
         }
         submit(new BeginJob(group, mark, hardState));
@@ -264,6 +268,7 @@ public final class WalWriter {
         wal.append(group, append.hardState(), append.entries());
         wal.force();
         hasGroups = true;
+        publish();
     }
 
     /**
@@ -285,6 +290,7 @@ public final class WalWriter {
     /** Closes the log, without forcing it. WAL loop. */
     public void close() throws IOException {
         failure = new IOException("the log is closed");
+        publish();
         wal.close();
     }
 
@@ -322,7 +328,7 @@ public final class WalWriter {
             if (forceNeeded) {
                 force();
                 forceCount++;
-                forces = forceCount;
+                publish();
                 forceNeeded = false;
             }
             full = false;
@@ -338,18 +344,20 @@ public final class WalWriter {
             loop.schedule(this::write, RETRY_NANOS);
         } catch (IOException failed) {
             failure = failed;
+            publish();
             fail(failed);
         }
     }
 
     private void force() throws WalException {
         long begunNanos = instruments.begin();
-        forceBegunNanos = begunNanos;
-        forcing = true;
+        forceBegunNanos = OptionalLong.of(begunNanos);
+        publish();
         try {
             wal.force();
         } finally {
-            forcing = false;
+            forceBegunNanos = OptionalLong.empty();
+            publish();
         }
         long written = wal.writtenBytes();
         instruments.walForced(begunNanos, written - toldBytes);
@@ -439,6 +447,7 @@ public final class WalWriter {
         wal.purge();
         closedBytes = wal.closedBytes();
         isOverLimit = closedBytes > closedBytesMax;
+        publish();
         unreadable.removeIf(group -> !isOverLimit || !wal.oldestHolders().containsKey(group));
     }
 
@@ -481,8 +490,14 @@ public final class WalWriter {
     private void setLow(boolean now) {
         if (low != now) {
             low = now;
+            publish();
             clients.keySet().forEach(client -> client.diskFull(now));
         }
+    }
+
+    private void publish() {
+        status = new Status(hasGroups, !low && failure == null, isOverLimit, forceCount,
+                forceBegunNanos);
     }
 
     private void fail(Exception cause) {
