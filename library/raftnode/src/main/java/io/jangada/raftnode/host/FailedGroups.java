@@ -28,7 +28,7 @@ record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
             }
         };
         CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
-            if (!host.fileWork.maybeExecute(work)) {
+            if (!host.fileTasks.maybeExecute(host.settings.loops().background(), work)) {
                 result.completeExceptionally(OpenHost.closed(host.settings.memberId()));
             }
         });

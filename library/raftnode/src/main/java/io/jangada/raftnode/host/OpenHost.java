@@ -19,12 +19,12 @@ import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.leadership.LeaderBalancer;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.ApplyPool;
-import io.jangada.raftnode.loops.FileWork;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.TickQueue;
+import io.jangada.raftnode.loops.WorkCount;
 import io.jangada.raftnode.messages.Questions;
 import io.jangada.raftnode.messages.UnknownGroups;
 import io.jangada.raftnode.peers.AddressBook;
@@ -64,6 +64,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -93,7 +94,9 @@ public final class OpenHost {
     final EventLoop nodeLoop;
     final TickQueue ticks;
     final ApplyPool applyPool;
-    final FileWork fileWork;
+    /** Writes and deletes files in the background. The host waits for its tasks: the directory's next owner must find the files at rest. */
+    final Executor fileWork;
+    final WorkCount fileTasks = new WorkCount();
     final LogBursts bursts;
     final Instruments instruments;
     final GroupRegistry groups = new GroupRegistry();
@@ -145,7 +148,7 @@ public final class OpenHost {
         ticks = new TickQueue(nodeLoop, clock, run.nonce() >>> Integer.SIZE);
         applyPool = new ApplyPool(from.loops(), memberId, from.applyThreads(), groups::count,
                 this::fail);
-        fileWork = new FileWork(from.loops().background());
+        fileWork = task -> fileTasks.maybeExecute(from.loops().background(), task);
         bursts = new LogBursts(memberId, nodeLoop);
         instruments = new Instruments(from.metrics(), clock);
 
@@ -342,7 +345,7 @@ public final class OpenHost {
         List<CompletableFuture<?>> stopped = new ArrayList<>();
         groups.all().forEach(group -> stopped.add(group.stop()));
         CompletableFuture<?> unusedEnd = all(stopped)
-                .thenCompose(ignored -> fileWork.close())
+                .thenCompose(ignored -> fileTasks.close())
                 .whenComplete((ignored, failure) -> walLoop.execute(() -> {
                     isClosingFiles = true;
                     bursts.flush();

@@ -2,11 +2,12 @@
 package io.jangada.raftnode.loops;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts unfinished work, so that its owner can wait for it at the end. Thread-safe: atomic counters. */
-final class WorkCount {
+public final class WorkCount {
     /** One more than the unfinished work, until {@link #close}. */
     private final AtomicInteger count = new AtomicInteger(1);
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -16,6 +17,23 @@ final class WorkCount {
         count.incrementAndGet();
     }
 
+    /** Runs {@code task} as counted work. After {@link #close}, drops it and returns false. */
+    public boolean maybeExecute(Executor executor, Runnable task) {
+        begin(); // First, so that a concurrent close either waits for the task or prevents it.
+        if (isClosed.get()) {
+            end();
+            return false;
+        }
+        executor.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                end();
+            }
+        });
+        return true;
+    }
+
     void end() {
         if (count.decrementAndGet() == 0) {
             over.complete(null);
@@ -23,7 +41,7 @@ final class WorkCount {
     }
 
     /** Completes as soon as no work is unfinished. */
-    CompletableFuture<Void> close() {
+    public CompletableFuture<Void> close() {
         if (isClosed.compareAndSet(false, true)) {
             end();
         }
