@@ -163,8 +163,8 @@ class MemberAddressesTest {
         Path directory = Path.of("/member/peers");
         AddressFile file = new AddressFile(disk, directory, 1);
         assertThat(file.read()).isEmpty();
-        file.write(() -> MemberAddresses.encode(List.of(FOURTH)));
-        file.write(() -> MemberAddresses.encode(List.of(new Member(1, List.of()), FOURTH)));
+        file.write(MemberAddresses.encode(List.of(FOURTH)));
+        file.write(MemberAddresses.encode(List.of(new Member(1, List.of()), FOURTH)));
         assertThat(file.read()).containsExactly(new Member(1, List.of()), FOURTH);
 
         try (DiskFile damaged = disk.open(directory.resolve("1.peers"))) {
@@ -181,12 +181,12 @@ class MemberAddressesTest {
         for (long id = 1; id <= 1_000; id++) {
             members.add(new Member(id, far));
         }
-        file.write(() -> MemberAddresses.encode(members));
+        file.write(MemberAddresses.encode(members));
         assertThat(file.read()).isEqualTo(members);
         for (long id = 1_001; id <= 1_100; id++) {
             members.add(new Member(id, far));
         }
-        file.write(() -> MemberAddresses.encode(members));
+        file.write(MemberAddresses.encode(members));
         assertThat(file.read()).isEmpty();
     }
 }

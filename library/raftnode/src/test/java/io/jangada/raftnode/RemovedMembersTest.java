@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
@@ -49,11 +50,11 @@ class RemovedMembersTest {
                 AddressFile.ofHost(new MemoryDisk(), Path.of("/member/peers")), Runnable::run),
                 () -> 0);
         peers.expect(7);
-        peers.start(1, Set.of(1L, 2L, 3L));
+        peers.start(1, Set.of(1L, 2L, 3L), ConfState.EMPTY);
         peers.leave(1, 2);
         peers.leave(1, 3);
         assertThat(peers.left()).isEmpty();
-        peers.start(7, Set.of(1L, 2L));
+        peers.start(7, Set.of(1L, 2L), ConfState.EMPTY);
         assertThat(peers.left()).containsExactly(3L);
     }
 

@@ -119,11 +119,11 @@ public final class LifeCycle {
                 ? host.storedMembers.read(group, stored.mark().confState())
                 : node.group().members());
         if (ids.isEmpty()) { // A dropped log named the members, so any known host may be one.
-            ids.addAll(host.book().ids());
+            ids.addAll(host.peers.book().ids());
         }
         ids.add(host.settings.memberId());
         return new Listed(group, Generations.of(stored.hardState().term()),
-                host.book().members(ids), groups.runs(group));
+                host.peers.book().members(ids), groups.runs(group));
     }
 
     private void check(GroupConfig config) {
@@ -278,7 +278,7 @@ public final class LifeCycle {
     /* The addresses come before the log, so that every listed group has them. */
     private void saveAddresses(GroupConfig config) {
         if (host.peers.configure(config.group(), config.members())) {
-            host.book().save();
+            host.peers.book().save();
         }
     }
 

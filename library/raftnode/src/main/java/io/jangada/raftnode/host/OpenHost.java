@@ -295,8 +295,8 @@ public final class OpenHost {
         return writer;
     }
 
-    public AddressBook book() {
-        return peers.book();
+    public Peers peers() {
+        return peers;
     }
 
     /** Records the start of a group. Node loop. */

@@ -9,6 +9,7 @@ import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.group.Laziness;
 import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
@@ -99,7 +100,7 @@ public final class GroupInternals {
 
     /** Replaces the addresses of {@code members}, for a state machine that keeps them and is up to date. */
     public void updateAddresses(List<Member> members) {
-        node.host().book().update(members);
+        node.host().peers().learn(members, AddressBook.Age.NEWEST);
     }
 
     /**

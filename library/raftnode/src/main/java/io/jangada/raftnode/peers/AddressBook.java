@@ -9,9 +9,10 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
@@ -31,16 +32,31 @@ import java.util.stream.Stream;
  * both hints agree, they replace the address. The member's word alone does not, because a proxy may stand between the hosts.
  *
  * <p>One {@link AddressFile} keeps the book, and whether this member is the only voter of any group. A group whose members never change
- * therefore needs no file. Thread-safe: one lock, which readers do not take, and which is not held while the file is written.
+ * therefore needs no file.
+ *
+ * <p>Only {@link Peers} changes the book, under its lock. Any thread may call the public methods, which use the published content.
  */
 public final class AddressBook {
+    /** Whether addresses are newer than all others. */
+    public enum Age {
+        NEWEST, UNKNOWN
+    }
+
+    private record Content(Map<Long, List<HostPort>> current, List<HostPort> ownClaim,
+            boolean isOnlyVoter, long changeCount) {
+        Bytes encode() {
+            return MemberAddresses.encode(
+                    current.entrySet().stream().filter(one -> !one.getValue().isEmpty())
+                            .map(one -> new Member(one.getKey(), one.getValue())).toList(),
+                    isOnlyVoter ? AddressFile.ONLY_VOTER : Bytes.EMPTY);
+        }
+    }
+
     private static final class Addresses {
-        /** Written under the lock, read by all. */
-        private volatile List<HostPort> current = List.of();
+        private List<HostPort> current = List.of();
         /** Whether {@link #current} has only filled a gap, so that later entries replace it. */
         private boolean isProvisional = true;
-        /** Written under the lock, read by all. */
-        private volatile List<HostPort> configured = List.of();
+        private List<HostPort> configured = List.of();
         private List<HostPort> recalled = List.of();
         private List<HostPort> claimed = List.of();
         private boolean isInDoubt;
@@ -53,11 +69,14 @@ public final class AddressBook {
     private final Network network;
     private final AddressFile file;
     private final Executor fileWork;
-    private final Map<Long, Addresses> members = new ConcurrentSkipListMap<>();
+    private final Map<Long, Addresses> members = new HashMap<>();
     private boolean isOnlyVoter;
     private long changeCount;
-    private long savedCount;
     private long lastAddressChange;
+    /** Written with each change, read by all. */
+    private volatile Content content = new Content(Map.of(), List.of(), false, 0);
+    /** Written under the file's lock, read by all. */
+    private volatile long savedCount;
 
     /** Reads {@code file}. */
     public AddressBook(long memberId, Network network, AddressFile file, Executor fileWork) {
@@ -70,25 +89,22 @@ public final class AddressBook {
             of(member.id()).isProvisional = false;
         }
         isOnlyVoter = file.isOfOnlyVoter();
+        publish();
     }
 
     /** The IDs of all members in the book. */
     public List<Long> ids() {
-        return List.copyOf(members.keySet());
+        return List.copyOf(content.current().keySet());
     }
 
     /** The member {@code id}; without addresses if the book has none. */
     public Member member(long id) {
-        Addresses known = members.get(id);
-        return new Member(id, known == null ? List.of() : known.current);
+        return new Member(id, content.current().getOrDefault(id, List.of()));
     }
 
     /** This member's word on where it listens. It includes the configured address, because an update may be older than this start. */
     public List<HostPort> ownClaim() {
-        Addresses own = members.get(memberId);
-        return own == null
-                ? List.of()
-                : Stream.of(own.current, own.configured).flatMap(List::stream).distinct().toList();
+        return content.ownClaim();
     }
 
     public List<Member> members(Collection<Long> ids) {
@@ -100,11 +116,12 @@ public final class AddressBook {
      *
      * @return whether the caller must {@link #save} the book
      */
-    public synchronized boolean configure(List<Member> told) {
+    boolean configure(List<Member> told) {
         change(told, (known, addresses) -> {
             if (!addresses.equals(known.configured)) {
                 known.configured = addresses;
                 replace(known, addresses);
+                publish();
             } else if (!addresses.equals(known.current)) {
                 known.recalled = addresses;
             }
@@ -112,16 +129,11 @@ public final class AddressBook {
         return lastAddressChange > savedCount;
     }
 
-    /** Takes addresses that are newer than all others. */
-    public synchronized void update(List<Member> told) {
-        change(told, this::replace);
-        saveLater();
-    }
-
-    /** Takes addresses of unknown age. */
-    synchronized void recall(List<Member> told) {
+    void learn(List<Member> told, Age age) {
         change(told, (known, addresses) -> {
-            if (known.isProvisional) {
+            if (age == Age.NEWEST) {
+                replace(known, addresses);
+            } else if (known.isProvisional) {
                 set(known, addresses);
             } else if (!addresses.equals(known.current)) {
                 known.recalled = addresses;
@@ -131,12 +143,12 @@ public final class AddressBook {
     }
 
     /** Takes the addresses in a member's own introduction. */
-    synchronized void claimed(Member self) {
+    void claimed(Member self) {
         change(List.of(self), (known, addresses) -> known.claimed = addresses);
     }
 
     /** Records that the member is unreachable. */
-    synchronized void doubt(long id) {
+    void doubt(long id) {
         Addresses known = members.get(id);
         // Without an address here, the application itself tells the network where the member is.
         if (known != null && !known.current.isEmpty()) {
@@ -146,19 +158,19 @@ public final class AddressBook {
     }
 
     /** Lets the network connect to the member, as soon as the book has an address. */
-    synchronized void connect(long id) {
+    void connect(long id) {
         of(id).isWanted = true;
         dial(id, of(id));
     }
 
     /** Lets the network connect to a peer that is in no group, so that its own word may be all that the book has. */
-    synchronized void connectToStranger(long id) {
+    void connectToStranger(long id) {
         of(id).isInDoubt = true;
         connect(id);
     }
 
     /** Ends the attempts to connect to the member. Its address stays. */
-    synchronized void disconnect(long id) {
+    void disconnect(long id) {
         Addresses known = of(id);
         if (!known.dialed.isEmpty()) {
             network.forgetPeer(id);
@@ -168,17 +180,25 @@ public final class AddressBook {
     }
 
     /** Drops a member; the file follows with the next change. */
-    synchronized void remove(long id) {
+    void remove(long id) {
         members.remove(id);
+        publish();
     }
 
     /** Drops all other members; the file follows with the next change. */
-    synchronized void retain(LongPredicate isNeeded) {
+    void retain(LongPredicate isNeeded) {
         members.keySet().removeIf(id -> !isNeeded.test(id));
+        publish();
     }
 
     private Addresses of(long id) {
-        return members.computeIfAbsent(id, ignored -> new Addresses());
+        Addresses known = members.get(id);
+        if (known == null) {
+            known = new Addresses();
+            members.put(id, known);
+            publish();
+        }
+        return known;
     }
 
     private void change(List<Member> told, BiConsumer<Addresses, List<HostPort>> change) {
@@ -205,6 +225,7 @@ public final class AddressBook {
         if (!addresses.equals(known.current)) {
             known.current = addresses;
             lastAddressChange = ++changeCount;
+            publish();
         }
     }
 
@@ -228,12 +249,22 @@ public final class AddressBook {
     }
 
     /** Records whether this member is the only voter of any group. */
-    synchronized void onlyVoter(boolean now) {
+    void onlyVoter(boolean now) {
         if (now != isOnlyVoter) {
             isOnlyVoter = now;
             changeCount++;
+            publish();
             saveLater();
         }
+    }
+
+    private void publish() {
+        Map<Long, List<HostPort>> current = new TreeMap<>();
+        members.forEach((id, known) -> current.put(id, known.current));
+        Addresses own = members.getOrDefault(memberId, new Addresses());
+        content = new Content(current,
+                Stream.of(own.current, own.configured).flatMap(List::stream).distinct().toList(),
+                isOnlyVoter, changeCount);
     }
 
     private void saveLater() {
@@ -244,24 +275,11 @@ public final class AddressBook {
 
     /** Writes the file if it lacks a change. May block. After a failure, the next call tries again. */
     public void save() {
-        long count;
-        synchronized (this) {
-            count = changeCount;
-            if (count == savedCount) {
-                return;
+        synchronized (file) {
+            Content now = content;
+            if (now.changeCount() > savedCount && file.write(now.encode())) {
+                savedCount = now.changeCount();
             }
         }
-        if (file.write(this::content)) {
-            synchronized (this) {
-                savedCount = Math.max(savedCount, count);
-            }
-        }
-    }
-
-    private synchronized Bytes content() {
-        return MemberAddresses.encode(
-                members(members.keySet()).stream().filter(one -> !one.addresses().isEmpty())
-                        .toList(),
-                isOnlyVoter ? AddressFile.ONLY_VOTER : Bytes.EMPTY);
     }
 }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.peers;
 
+import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.Loggers;
@@ -13,8 +15,8 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * A file that keeps the addresses of a group's members over a restart, because the log no longer
@@ -24,7 +26,8 @@ import java.util.zip.CRC32C;
  * change of its members. The file of the {@link AddressBook} has the same format.
  *
  * <p>An attachment tells whether this member is an only voter. Earlier releases wrote it into the group's file.
- * Thread-safe: one lock, held while it writes. Callers may block.
+ * Any thread may read, because one rename replaces the file. Only one thread at a time may write or delete;
+ * {@link #flush} takes a lock for that. Callers may block.
  */
 public final class AddressFile {
     private static final Logger LOGGER = Loggers.named("membership.AddressFile");
@@ -36,6 +39,7 @@ public final class AddressFile {
     private final Disk disk;
     private final Path directory;
     private final Path path;
+    private final AtomicBoolean isUnsaved = new AtomicBoolean();
 
     /** The file of {@code group} in {@code directory}; it need not exist. */
     public AddressFile(Disk disk, Path directory, long group) {
@@ -90,7 +94,7 @@ public final class AddressFile {
         return MemberAddresses.attachment(content()).equals(ONLY_VOTER);
     }
 
-    synchronized Bytes content() {
+    Bytes content() {
         try {
             return load();
         } catch (IOException e) {
@@ -127,12 +131,20 @@ public final class AddressFile {
         return Bytes.EMPTY;
     }
 
-    /**
-     * Replaces the file durably. The supplier runs under the lock, so the newest addresses are
-     * written last. Returns false after a failure, which it logs.
-     */
-    public synchronized boolean write(Supplier<Bytes> addresses) {
-        Bytes content = addresses.get();
+    /** Records a change for {@link #flush}, and returns whether it is the first that waits. Never blocks. */
+    boolean changed() {
+        return !isUnsaved.getAndSet(true);
+    }
+
+    /** Tries once to write the changes. The supplier runs under the lock, so the newest content is written last. */
+    synchronized void flush(Supplier<Bytes> content) {
+        if (isUnsaved.getAndSet(false)) {
+            write(content.get());
+        }
+    }
+
+    /** Replaces the file durably. Returns false after a failure, which it logs. */
+    public boolean write(Bytes content) {
         ByteBuffer all = ByteBuffer.allocate(content.size() + Integer.BYTES);
         content.copyTo(all);
         all.putInt(checksum(content.asByteBuffer())).flip();
@@ -154,7 +166,7 @@ public final class AddressFile {
     }
 
     /** Deletes the file durably, and what an interrupted write has left. */
-    synchronized void delete() throws IOException {
+    void delete() throws IOException {
         disk.createDirectories(directory);
         disk.delete(temporary());
         disk.delete(path);
@@ -163,11 +175,5 @@ public final class AddressFile {
 
     private Path temporary() {
         return path.resolveSibling(path.getFileName() + ".tmp");
-    }
-
-    private static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -42,7 +42,6 @@ public final class FormerGroups {
     private final AddressFile file;
     private final Executor fileWork;
     private final SequencedMap<Long, LastMembers> groups = new LinkedHashMap<>();
-    private boolean isUnsaved;
 
     /** Reads the file in {@code directory}. */
     public FormerGroups(long memberId, Disk disk, Path directory, Executor fileWork) {
@@ -69,9 +68,8 @@ public final class FormerGroups {
         if (groups.size() > COUNT_MAX) {
             groups.pollFirstEntry();
         }
-        if (!isUnsaved) {
-            isUnsaved = true;
-            fileWork.execute(() -> file.write(this::encode));
+        if (file.changed()) {
+            fileWork.execute(() -> file.flush(this::encode));
         }
     }
 
@@ -79,13 +77,10 @@ public final class FormerGroups {
         return List.copyOf(groups.values());
     }
 
-    private synchronized Bytes encode() {
-        isUnsaved = false;
+    private Bytes encode() {
         FieldWriter out = new FieldWriter().int32(VERSION).int64(memberId);
-        return out
-                .list(groups.values(),
-                        last -> out.int64(last.group()).entryId(last.at()).set(last.members(),
-                                out::int64))
+        return out.list(all(),
+                last -> out.int64(last.group()).entryId(last.at()).set(last.members(), out::int64))
                 .toBytes();
     }
 }

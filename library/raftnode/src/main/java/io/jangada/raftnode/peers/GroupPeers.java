@@ -3,24 +3,23 @@ package io.jangada.raftnode.peers;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.peers.AddressBook.Age;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes the members of one group to the {@link Peers}, their addresses to the {@link AddressBook}, and both to the group's file. Belongs
+ * Passes the members of one group and their addresses to the {@link Peers}, and to the group's file. Belongs
  * to the node loop, unless a method says otherwise.
  */
 public final class GroupPeers {
     private final long group;
     private final Peers peers;
-    private final StoredMembers stored;
     private final Executor fileWork;
     private final AddressFile file;
-    private final AtomicBoolean isUnsaved = new AtomicBoolean();
     /** Whether the group's file says that this member is the only voter, as earlier releases wrote it. */
     private boolean hasOldAttachment;
     private long storedCommit;
@@ -33,7 +32,6 @@ public final class GroupPeers {
     public GroupPeers(long group, Peers peers, StoredMembers stored, Executor fileWork) {
         this.group = group;
         this.peers = peers;
-        this.stored = stored;
         this.fileWork = fileWork;
         file = stored.file(group);
     }
@@ -49,9 +47,9 @@ public final class GroupPeers {
         List<Member> written = file.read();
         hasOldAttachment = !written.isEmpty() && file.isOfOnlyVoter();
         written.forEach(one -> peers.add(one.id())); // The book keeps them while the group applies its log.
-        peers.book().recall(written);
-        peers.start(group, members);
-        recordVoters();
+        peers.learn(written, Age.UNKNOWN);
+        peers.start(group, members, applied);
+        maybeDropOldAttachment();
     }
 
     /** Notes a leader's commit index. The first one tells which changes this member has missed while it was down. The network's threads. */
@@ -73,16 +71,10 @@ public final class GroupPeers {
         Set<Long> now = present();
         List<Member> ofMembers = told.stream().filter(one -> now.contains(one.id())).toList();
         if (before.isEmpty()) {
-            peers.start(group, now);
-        } else {
-            peers.use(group, now);
+            peers.start(group, now, next);
         }
-        if (isNews) {
-            peers.book().update(ofMembers);
-        } else {
-            peers.book().recall(ofMembers);
-        }
-        recordVoters();
+        peers.change(group, next, ofMembers, isNews ? Age.NEWEST : Age.UNKNOWN);
+        maybeDropOldAttachment();
         if (!told.isEmpty() || !now.equals(before)) {
             save();
         }
@@ -96,25 +88,21 @@ public final class GroupPeers {
                 .forEach(id -> peers.leave(group, id));
     }
 
-    private void recordVoters() {
-        if (!stored.voters(group, confState) && hasOldAttachment) {
+    private void maybeDropOldAttachment() {
+        if (hasOldAttachment && !OnlyVoter.is(peers.memberId(), confState)) {
             hasOldAttachment = false;
             save();
         }
     }
 
     private void save() {
-        isUnsaved.set(true);
+        file.changed();
         fileWork.execute(this::flush);
     }
 
     /** Writes the group's file, if it lacks a change. For a thread that may block. */
     public void flush() {
-        synchronized (file) {
-            if (isUnsaved.getAndSet(false)) {
-                file.write(() -> MemberAddresses.encode(roster()));
-            }
-        }
+        file.flush(() -> MemberAddresses.encode(roster()));
     }
 
     /** The present members, in a new sorted set. Thread-safe. */

@@ -4,6 +4,7 @@ package io.jangada.raftnode.peers;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.loops.GroupClock;
+import io.jangada.raftnode.peers.Peers.Peer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.HostHeartbeat;
 import io.jangada.raftnode.protocol.internal.Row;
 import java.util.Queue;

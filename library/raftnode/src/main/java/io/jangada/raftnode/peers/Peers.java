@@ -2,13 +2,18 @@
 package io.jangada.raftnode.peers;
 
 import io.jangada.network.Network;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.peers.AddressBook.Age;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Stalls;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -28,12 +33,38 @@ import org.jspecify.annotations.Nullable;
  * <p>On a host with one group, the network refuses a peer that has left the group, and so tells it of its removal. A <em>shared</em> host,
  * which has or had several groups, refuses nobody. A group that lags or is stopped here may have added that peer, which may even lead it.
  *
- * <p>Thread-safe: one lock for changes of the groups. The introductions need none.
+ * <p>Thread-safe: one lock for all changes of the table and of the {@link AddressBook}, which come from the node loop and from the threads
+ * that start groups. Each change publishes a {@link View}, so readers take no lock. The introductions need none either.
  */
 public final class Peers {
     static final int STRANGERS_MAX = 512;
     private static final int DOUBT_SECONDS = 2;
     private static final int FORGET_SECONDS = 30;
+
+    /** One row of the table. */
+    static final class Peer {
+        private final Set<Long> groups = new HashSet<>();
+        private int unreachableSeconds;
+        /** Only the node loop writes it, so that loop reads it without the lock. */
+        private OptionalLong strangerSinceNanos = OptionalLong.empty();
+        /** Written by the network's threads, read by all. */
+        private volatile @Nullable Heard last;
+        /** Belongs to the node loop. */
+        @Nullable
+        HeartbeatExchange heartbeats;
+
+        /** Whether the peer runs a release that sends no heartbeats by host. */
+        boolean isOlder() {
+            Heard heard = last;
+            return heard != null && !heard.introduction().knowsManyGroups();
+        }
+    }
+
+    private record Heard(Introduction introduction, long atNanos) {}
+
+    /** A copy for readers. It grows with the number of peers, not of groups. */
+    private record View(List<Long> members, List<Long> all, Set<Long> refused, Set<Long> left,
+            boolean isShared) {}
 
     private final long memberId;
     private final Network network;
@@ -45,8 +76,11 @@ public final class Peers {
     private final Map<Long, Member> refused = new TreeMap<>();
     /** Groups on the disk that have not started yet, so that their members are unknown. */
     private final Set<Long> unstarted = new TreeSet<>();
+    private final Set<Long> onlyVoterIn = new HashSet<>();
     private @Nullable Long firstGroup;
     private boolean isShared;
+    /** Written under the lock, read by all. */
+    private volatile View view = new View(List.of(), List.of(), Set.of(), Set.of(), false);
     /** Written by the node loop, read by all. */
     private volatile Stalls ownStalls = Stalls.NONE;
 
@@ -89,21 +123,24 @@ public final class Peers {
 
     /** Keeps the latest introduction of a peer. */
     public void introduced(long id, Introduction introduction) {
-        Peer peer = add(id);
-        peer.introducedNanos = clock.nanos();
-        peer.introduction = introduction;
+        add(id).last = new Heard(introduction, clock.nanos());
     }
 
     /** Null if the peer has not introduced itself. This is no Optional, because a leader calls it while it sends entries. */
     public @Nullable Introduction introduction(long id) {
-        Peer peer = table.get(id);
-        return peer == null ? null : peer.introduction;
+        Heard last = heard(id);
+        return last == null ? null : last.introduction();
     }
 
     /** The age of the peer's {@link #introduction}. */
     public long introductionAgeNanos(long id) {
+        Heard last = heard(id);
+        return last == null ? Long.MAX_VALUE : clock.nanos() - last.atNanos();
+    }
+
+    private @Nullable Heard heard(long id) {
         Peer peer = table.get(id);
-        return peer == null ? Long.MAX_VALUE : clock.nanos() - peer.introducedNanos;
+        return peer == null ? null : peer.last;
     }
 
     /** The last known stalls of a peer, or of this host. */
@@ -127,6 +164,7 @@ public final class Peers {
                 && ids(one -> one.strangerSinceNanos.isPresent()).size() < STRANGERS_MAX) {
             peer.strangerSinceNanos = OptionalLong.of(clock.nanos());
             book.connectToStranger(self.id());
+            publish();
         }
     }
 
@@ -138,22 +176,12 @@ public final class Peers {
 
     /** The other members of all groups, in a new set. */
     public Set<Long> members() {
-        return ids(peer -> !peer.groups.isEmpty());
+        return new TreeSet<>(view.members());
     }
 
-    /** The other members and the strangers, in a new set. Node loop. */
+    /** The other members and the strangers, in a new set. */
     public Set<Long> all() {
-        return ids(peer -> !peer.groups.isEmpty() || peer.strangerSinceNanos.isPresent());
-    }
-
-    private synchronized Set<Long> ids(Predicate<Peer> condition) {
-        Set<Long> ids = new TreeSet<>();
-        table.forEach((id, peer) -> {
-            if (id != memberId && condition.test(peer)) {
-                ids.add(id);
-            }
-        });
-        return ids;
+        return new TreeSet<>(view.all());
     }
 
     /** Lets a second pass. Node loop. */
@@ -170,34 +198,59 @@ public final class Peers {
                 book.doubt(id);
             }
         });
-        if (knowsAllGroups()) {
+        if (unstarted.isEmpty()) {
             book.retain(id -> id == memberId || table.containsKey(id));
         }
+        publish();
     }
 
     /** Records that the disk has {@code group}, which has not started yet. */
     public synchronized void expect(long group) {
         count(group);
         unstarted.add(group);
+        publish();
     }
 
     /** Takes the members in a configuration of {@code group}, and connects to them. Returns whether the caller must save the book. */
     public synchronized boolean configure(long group, List<Member> members) {
         boolean isUnsaved = book.configure(members);
         use(group, members.stream().map(Member::id).toList());
+        publish();
         return isUnsaved;
     }
 
     /** Records that {@code group} starts with these members. Other peers that it has named may be no members, or new ones. */
-    public synchronized void start(long group, Collection<Long> members) {
+    public synchronized void start(long group, Collection<Long> members, ConfState applied) {
         count(group);
         table.values().forEach(peer -> peer.groups.remove(group));
         use(group, members);
         unstarted.remove(group);
+        recordVoters(group, applied);
+        publish();
     }
 
-    synchronized boolean knowsAllGroups() {
-        return unstarted.isEmpty();
+    /** Records a new membership of {@code group}, which came with the addresses {@code told}. Removed members {@link #leave} later. */
+    synchronized void change(long group, ConfState next, List<Member> told, Age age) {
+        use(group, AppliedMembership.ids(next));
+        book.learn(told, age);
+        recordVoters(group, next);
+        publish();
+    }
+
+    /** Takes addresses that come without a change of members. */
+    public synchronized void learn(List<Member> told, Age age) {
+        book.learn(told, age);
+    }
+
+    private void recordVoters(long group, ConfState confState) {
+        if (OnlyVoter.is(memberId, confState)) {
+            onlyVoterIn.add(group);
+        } else {
+            onlyVoterIn.remove(group);
+        }
+        if (!onlyVoterIn.isEmpty() || unstarted.isEmpty()) {
+            book.onlyVoter(!onlyVoterIn.isEmpty());
+        }
     }
 
     private void count(long group) {
@@ -210,16 +263,19 @@ public final class Peers {
 
     /** Records that groups come and go on this host, and admits the refused peers again. */
     public synchronized void becomeShared() {
-        isShared = true;
-        List.copyOf(refused.keySet()).forEach(this::connect);
+        if (!isShared) {
+            isShared = true;
+            publish(); // First: a peer may refuse the new connection, and only a shared host doubts that.
+            List.copyOf(refused.keySet()).forEach(this::connect);
+            publish();
+        }
     }
 
-    public synchronized boolean isShared() {
-        return isShared;
+    public boolean isShared() {
+        return view.isShared();
     }
 
-    /** Records that {@code group} has these members, and connects to them. */
-    public synchronized void use(long group, Collection<Long> members) {
+    private void use(long group, Collection<Long> members) {
         for (long member : members) {
             left.remove(member);
             add(member).groups.add(group);
@@ -231,7 +287,7 @@ public final class Peers {
         Member last = refused.remove(member);
         if (last != null) {
             add(member).unreachableSeconds = 0;
-            book.recall(List.of(last));
+            book.learn(List.of(last), Age.UNKNOWN);
         }
         book.connect(member);
     }
@@ -242,6 +298,7 @@ public final class Peers {
         if (peer != null && peer.groups.remove(group) && peer.groups.isEmpty()) {
             left.add(member);
             maybeRefuse(member);
+            publish();
         }
     }
 
@@ -250,6 +307,8 @@ public final class Peers {
         becomeShared();
         unstarted.remove(group);
         table.keySet().forEach(member -> leave(group, member));
+        recordVoters(group, ConfState.EMPTY);
+        publish();
     }
 
     /** Lets the network refuse {@code member}, which was removed from a group, unless this host is shared. Node loop. */
@@ -262,19 +321,33 @@ public final class Peers {
             refused.putIfAbsent(member, book.member(member));
             book.remove(member);
             network.removePeer(member);
+            publish();
         }
     }
 
     /** Whether the network refuses {@code member}, because it has left this host's only group. */
-    public synchronized boolean isRefused(long member) {
-        return refused.containsKey(member);
+    public boolean isRefused(long member) {
+        return view.refused().contains(member);
     }
 
     /**
      * The members that have left their last group on this host, so that the host can drop its records of them. Empty while a group has not
      * started, because it may have these members.
      */
-    public synchronized Set<Long> left() {
-        return knowsAllGroups() ? Set.copyOf(left) : Set.of();
+    public Set<Long> left() {
+        return view.left();
+    }
+
+    private void publish() {
+        view = new View(ids(peer -> !peer.groups.isEmpty()),
+                ids(peer -> !peer.groups.isEmpty() || peer.strangerSinceNanos.isPresent()),
+                Set.copyOf(refused.keySet()), unstarted.isEmpty() ? Set.copyOf(left) : Set.of(),
+                isShared);
+    }
+
+    private List<Long> ids(Predicate<Peer> condition) {
+        return table.entrySet().stream()
+                .filter(row -> row.getKey() != memberId && condition.test(row.getValue()))
+                .map(Map.Entry::getKey).toList();
     }
 }
