@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import io.jangada.raftnode.group.GroupStatus;
 import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.state.GroupStatus;
 import java.util.Collection;
 
 /** The numbers of a host's groups in each state. The groups go on while the host counts them. Immutable. */

@@ -3,8 +3,8 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.messages.Questions;
+import io.jangada.raftnode.peers.Questions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.messages.UnknownGroups;
+import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;

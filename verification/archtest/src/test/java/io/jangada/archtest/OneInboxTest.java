@@ -39,11 +39,11 @@ class OneInboxTest {
     @Test
     void partsPostNoClosuresToALoop() {
         var ofAGroup = resideInAnyPackage(
-                Stream.concat(PARTS.stream(), Stream.of("group", "apply", "sessions", "checks"))
+                Stream.concat(PARTS.stream(), Stream.of("state", "apply", "sessions", "checks"))
                         .map(RAFTNODE::concat).toArray(String[]::new));
         assertThat(origins(accesses().filter(access -> ofAGroup.test(access.getOriginOwner())
                 && access.getTargetOwner().isAssignableTo(EventLoop.class))))
-                .containsExactly("LeaderBalancer", "LeaderDrain", "LossScope", "MemberFile",
+                .containsExactly("LeaderBalancer", "LeaderDrain", "MemberFile",
                         "PartialSnapshot", "SnapshotSlots");
     }
 

@@ -3,8 +3,8 @@ package io.jangada.raftnode.apply;
 
 import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Entry;
-import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.Laziness;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Laziness;
 import java.util.List;
 
 /** Decides whether committed entries wake the apply loop. On a {@linkplain Laziness lazy} member, a few wait for the next ones. Node loop. */

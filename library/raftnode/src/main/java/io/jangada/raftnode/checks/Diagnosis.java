@@ -5,18 +5,18 @@ import io.jangada.raft.Status;
 import io.jangada.raftnode.FollowerDetails;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.GroupStatus;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.recovery.LossScope;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.status.internal.MemberDetails.Problem;
 import java.lang.System.Logger;
@@ -41,14 +41,14 @@ public final class Diagnosis implements GroupPart {
     private final Group group;
     private final PeerHealth health;
     private final Peers peers;
-    private final VotingGroup voting;
+    private final Recovery recovery;
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
-    public Diagnosis(VotingGroup voting, Peers peers) {
-        this.voting = voting;
+    public Diagnosis(Recovery recovery, Peers peers) {
+        this.recovery = recovery;
         this.peers = peers;
-        group = voting.group();
+        group = recovery.group();
         health = group.health();
     }
 
@@ -91,7 +91,7 @@ public final class Diagnosis implements GroupPart {
             if (member != group.memberId()) {
                 boolean isHeard = health.isHeard(member, leader);
                 long lagEntries = leader.basic().last().index() - (progress.match() == 0
-                        ? voting.storage().firstIndex() - 1
+                        ? recovery.storage().firstIndex() - 1
                         : progress.match());
                 now.add(new Seen(member, progress.match(), lagEntries, isHeard,
                         isHeard ? group.nanos() : heardNanos(member)));
@@ -130,10 +130,10 @@ public final class Diagnosis implements GroupPart {
                             "the program has stopped the group")));
         }
         List<GroupProblem> problems = new ArrayList<>();
-        voting.fence().explainWait(raft.last()).ifPresentOrElse(
+        recovery.fence().explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (voting.votingRight().state() == VotingRight.State.LOST_DATA) {
+        if (recovery.votingRight().state() == VotingRight.State.LOST_DATA) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and waits for a leader to repair it"

@@ -5,7 +5,6 @@ import io.jangada.network.HostPort;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.PeerClocks;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.PeerVersions;
@@ -17,7 +16,8 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.state.Groups;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class Introductions {
     private final Peers peers;
     private final EventLoop nodeLoop;
     private final Consumer<Throwable> failed;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final PeerRecovery recovery;
     private final PeerVersions versions;
     private final PeerClocks clocks;
@@ -78,7 +78,7 @@ public final class Introductions {
      * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
-    public Introductions(Peers peers, Groups<VotingGroup> groups, PeerRecovery recovery,
+    public Introductions(Peers peers, Groups<Recovery> groups, PeerRecovery recovery,
             PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
             Consumer<Throwable> failed) {
         this.peers = peers;
@@ -98,7 +98,7 @@ public final class Introductions {
     }
 
     /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
-    public void groupStarted(VotingGroup group) {
+    public void groupStarted(Recovery group) {
         recovery.groupStarted();
         updateFilters(group.id(), group);
         changed(group.id());
@@ -126,14 +126,14 @@ public final class Introductions {
     /* Looks at the touched groups, and sends the pages that are due. */
     private void flush() {
         for (Long id = touched.pollFirst(); id != null; id = touched.pollFirst()) {
-            VotingGroup group = groups.get(id);
+            Recovery group = groups.get(id);
             updateFilters(id, group);
             recovery.update(id);
         }
         recovery.pages().send(recovery::getsPages);
     }
 
-    private void updateFilters(long id, @Nullable VotingGroup group) {
+    private void updateFilters(long id, @Nullable Recovery group) {
         full.update(id, group);
         lagging.update(id, group);
         skips.update(id, group);
@@ -196,7 +196,7 @@ public final class Introductions {
                 ? List.of()
                 : peers.book().ownClaim();
         GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
-                .map(VotingGroup::id).collect(Collectors.toSet()));
+                .map(Recovery::id).collect(Collectors.toSet()));
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),

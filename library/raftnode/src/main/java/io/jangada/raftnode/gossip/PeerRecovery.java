@@ -5,11 +5,6 @@ import io.jangada.raft.BasicStatus;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Groups;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -27,9 +22,14 @@ import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.Rejoin;
-import io.jangada.raftnode.recovery.VotingGroup;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.storage.GroupStorage;
 import java.io.IOException;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class PeerRecovery {
     private static final int SAVE_TICKS = 100;
 
     private final Peers peers;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final PromiseLedger ledger;
     private final Losses losses;
     private final LossScope scope;
@@ -61,8 +61,8 @@ public final class PeerRecovery {
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
 
-    public PeerRecovery(Peers peers, Groups<VotingGroup> groups, MemberFile file,
-            PromiseLedger ledger, LossScope scope, Clock clock) {
+    public PeerRecovery(Peers peers, Groups<Recovery> groups, MemberFile file, PromiseLedger ledger,
+            LossScope scope, Clock clock) {
         this.peers = peers;
         this.groups = groups;
         this.ledger = ledger;
@@ -74,7 +74,7 @@ public final class PeerRecovery {
     }
 
     /** Makes the recovery of a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
-    public VotingGroup newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
+    public Recovery newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
             Acknowledgements acknowledgements, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
@@ -83,7 +83,7 @@ public final class PeerRecovery {
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
-        return new VotingGroup(group, inbox, atOnce, fence, storage, right, acknowledgements,
+        return new Recovery(group, inbox, atOnce, fence, storage, right, acknowledgements,
                 new Rejoin(group, effects));
     }
 
@@ -184,7 +184,7 @@ public final class PeerRecovery {
      * Whether this member must not send {@code message}. Pages may wait or get lost, so a peer may still believe that this member votes in
      * {@code group}. Until the peer confirms a newer report, it gets no acknowledgements.
      */
-    public boolean withholds(VotingGroup group, Message message) {
+    public boolean withholds(Recovery group, Message message) {
         return !group.votingRight().votes()
                 && (message instanceof Message.AppendResponse
                         || message instanceof Message.HeartbeatResponse)
@@ -195,7 +195,7 @@ public final class PeerRecovery {
      * Whether the core of {@code group} may see {@code message}. A member {@linkplain VotingRight#isOnItsOwn on its own} ignores leaders and
      * candidates, and some {@link Acknowledgements} do not count. The network's threads call this for each Raft message.
      */
-    public boolean admits(VotingGroup group, Message message) {
+    public boolean admits(Recovery group, Message message) {
         boolean isFromLeader = message instanceof Message.Heartbeat
                 || message instanceof Message.AppendRequest;
         if ((isFromLeader || message instanceof Message.VoteRequest)

@@ -4,8 +4,6 @@ package io.jangada.raftnode.gossip;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
@@ -13,7 +11,9 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Row;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.recovery.PromiseLedger;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.Groups;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class PeerRemovals {
     private record Orphan(long peer, long group) {}
 
     private final Peers peers;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final FormerGroups former;
     private final PromiseLedger ledger;
     private final Heartbeats heartbeats;
@@ -51,7 +51,7 @@ public final class PeerRemovals {
     private final Groups<Reads> reads;
     private Set<Orphan> orphans = Set.of();
 
-    public PeerRemovals(Peers peers, Groups<VotingGroup> groups, FormerGroups former,
+    public PeerRemovals(Peers peers, Groups<Recovery> groups, FormerGroups former,
             PromiseLedger ledger, Heartbeats heartbeats, Groups<Reads> reads, Executor nodeLoop) {
         this.reads = reads;
         this.nodeLoop = nodeLoop;
@@ -72,7 +72,7 @@ public final class PeerRemovals {
             return;
         }
         new TreeMap<>(logs).forEach((id, log) -> {
-            VotingGroup group = groups.get(id);
+            Recovery group = groups.get(id);
             Reads reader = reads.get(id);
             if (group != null && reader != null && !group.members().contains(peer)
                     && canJudge(group, peer, log)) {
@@ -89,7 +89,7 @@ public final class PeerRemovals {
 
     /* Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. And a removed member
      * gets no more entries. So if the peer is ahead, this member lags or has begun alone, and cannot tell who was removed. */
-    private static boolean canJudge(VotingGroup group, long peer, EntryId log) {
+    private static boolean canJudge(Recovery group, long peer, EntryId log) {
         return log.index() > 0 && group.fence().isOwn(log.term())
                 && group.votingRight().hasAnswerOf(peer)
                 && log.index() <= group.storage().lastIndex();
@@ -120,7 +120,7 @@ public final class PeerRemovals {
     }
 
     private boolean isOrphan(long peer, FormerGroups.LastMembers last) {
-        VotingGroup here = groups.get(last.group());
+        Recovery here = groups.get(last.group());
         boolean isAway = here == null || here.status().isRemoved()
                 || here.status().isStopped();
         return isAway && last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())

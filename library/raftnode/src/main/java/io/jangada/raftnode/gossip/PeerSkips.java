@@ -2,12 +2,12 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.group.Groups;
-import io.jangada.raftnode.group.SkippedEntries;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Skips;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.state.SkippedEntries;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -26,17 +26,17 @@ final class PeerSkips {
             + " made a snapshot since, stop the group there. If the others still commit writes,"
             + " discard it there, and start it with GroupStart.JOIN and an empty state";
 
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final GroupFilter skipping = new GroupFilter(
             group -> !group.skipped().skipped().isEmpty());
     private final Peers peers;
 
-    PeerSkips(Groups<VotingGroup> groups, Peers peers) {
+    PeerSkips(Groups<Recovery> groups, Peers peers) {
         this.groups = groups;
         this.peers = peers;
     }
 
-    void update(long id, @Nullable VotingGroup group) {
+    void update(long id, @Nullable Recovery group) {
         skipping.update(id, group);
     }
 
@@ -45,14 +45,14 @@ final class PeerSkips {
         Introduction last = peers.introduction(peer);
         Skips ofPeer = last == null ? Skips.NONE : last.skips();
         Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
-                .collect(Collectors.toMap(VotingGroup::id, group -> group.skipped().skipped()));
+                .collect(Collectors.toMap(Recovery::id, group -> group.skipped().skipped()));
         Set<Long> disputed = namedIn(ofPeer)
                 .filter(group -> group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id())))
-                .map(VotingGroup::id).collect(Collectors.toSet());
+                .map(Recovery::id).collect(Collectors.toSet());
         return new Skips(skipped, disputed);
     }
 
-    private Stream<VotingGroup> namedIn(Skips skips) {
+    private Stream<Recovery> namedIn(Skips skips) {
         return Stream.concat(skips.skipped().keySet().stream(), skips.disputed().stream()).sorted()
                 .distinct()
                 .map(groups::get).filter(Objects::nonNull);
@@ -63,7 +63,7 @@ final class PeerSkips {
         namedIn(ofPeer).forEach(group -> compare(group, peer, ofPeer));
     }
 
-    private static void compare(VotingGroup group, long peer, Skips ofPeer) {
+    private static void compare(Recovery group, long peer, Skips ofPeer) {
         boolean hadDiffered = group.skipped().differs(peer);
         Optional<String> failure = group.skipped().compare(peer,
                 ofPeer.disputed().contains(group.id()), ofPeer.skippedIn(group.id()),

@@ -1,13 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupStatus;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupStatus;
+import io.jangada.raftnode.state.Groups;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -21,17 +21,17 @@ import java.util.concurrent.Executor;
 public final class RemovalNotices {
     private final Peers peers;
     private final Executor nodeLoop;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final Set<Long> refusing = ConcurrentHashMap.newKeySet();
 
-    public RemovalNotices(Peers peers, Executor nodeLoop, Groups<VotingGroup> groups) {
+    public RemovalNotices(Peers peers, Executor nodeLoop, Groups<Recovery> groups) {
         this.peers = peers;
         this.nodeLoop = nodeLoop;
         this.groups = groups;
     }
 
     /** Handles a {@code Removed} message. It may have been under way while this member was added again. */
-    public static void receive(VotingGroup group, long peer, PeerMessage.Removed notice) {
+    public static void receive(Recovery group, long peer, PeerMessage.Removed notice) {
         GroupStatus status = group.status();
         long known = status.electorate().index();
         boolean isOutdated = known == 0 || (notice.index() != 0 && notice.index() < known);
@@ -61,7 +61,7 @@ public final class RemovalNotices {
      * If the group has committed an entry, a quorum has run it. If every quorum has a refusing member, one of those has run this group.
      * That member may only lag, unless the leader has given this member up too.
      */
-    private boolean isShutOut(VotingGroup group, long peer) {
+    private boolean isShutOut(Recovery group, long peer) {
         GroupStatus status = group.status();
         return (status.isRemoved()
                 || ((status.leader() == 0 || refusing.contains(status.leader()))

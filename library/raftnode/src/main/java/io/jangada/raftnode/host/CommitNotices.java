@@ -2,10 +2,10 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Laziness;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Laziness;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

@@ -23,8 +23,7 @@ final class CoreConfig {
     private CoreConfig() {}
 
     static RaftConfig of(GroupConfig config, long memberId, GroupRecovery.Recovered recovered,
-            long seed,
-            RaftTracer tracer) {
+            long seed, RaftTracer tracer) {
         return RaftConfig.builder(memberId, recovered.storage(), new SplittableRandom(seed))
                 .electionTimeoutTicks(config.electionTimeoutTicks())
                 .heartbeatTicks(config.heartbeatTicks())

@@ -11,7 +11,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateWriter;
-import io.jangada.raftnode.generations.ValidGenerations;
+import io.jangada.raftnode.gossip.ValidGenerations;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.PromiseLedger;

@@ -11,11 +11,11 @@ import io.jangada.raft.node.NodeLimits;
 import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.node.SuspendableClock;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.loops.FailureGuard;
 import io.jangada.raftnode.loops.TickQueue;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 
 /**
  * The inbox of a group. It brings each event to the node loop, and there to the {@link Engine}. It alone decides when the group ticks, wakes

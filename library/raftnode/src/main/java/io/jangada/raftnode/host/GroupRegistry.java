@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.leadership.LeaderDrain;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Groups;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -9,8 +9,8 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.GroupEvent;
 import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -3,10 +3,10 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.Network;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.trace.Timeline;
 import java.util.ArrayList;
 import java.util.List;

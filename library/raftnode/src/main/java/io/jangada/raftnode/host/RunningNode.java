@@ -16,19 +16,11 @@ import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.SupersededException;
-import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.OwnChecksum;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.GroupStatus;
-import io.jangada.raftnode.group.Inbox;
-import io.jangada.raftnode.group.Sleep;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.GroupLog;
@@ -46,12 +38,20 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
-import io.jangada.raftnode.recovery.VotingGroup;
+import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.state.Agreement;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.GroupStatus;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.Sleep;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Timeline;
@@ -93,7 +93,7 @@ public final class RunningNode<R> {
     final Snapshots snapshots;
     final MembershipCalls membership;
     final Leadership leadership;
-    final VotingGroup recovery;
+    final Recovery recovery;
 
     final SessionProposals<R> sessions;
     final Sleep sleep;
@@ -321,7 +321,7 @@ public final class RunningNode<R> {
         return membership;
     }
 
-    public VotingGroup recovery() {
+    public Recovery recovery() {
         return recovery;
     }
 

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;

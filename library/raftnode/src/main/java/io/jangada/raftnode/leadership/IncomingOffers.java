@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderOffer;
+import io.jangada.raftnode.state.Groups;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

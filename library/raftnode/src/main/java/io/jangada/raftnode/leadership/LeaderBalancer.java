@@ -3,11 +3,11 @@ package io.jangada.raftnode.leadership;
 
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderOffer;
+import io.jangada.raftnode.state.Groups;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

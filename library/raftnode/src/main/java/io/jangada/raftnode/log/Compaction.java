@@ -5,9 +5,9 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.SnapshotMark;
 import java.util.function.Consumer;
@@ -35,8 +35,8 @@ public final class Compaction {
     private long appliedBytes;
 
     /** @param cut lets the log begin after a mark */
-    Compaction(Group group, Consumer<GroupEffect> effects, GroupStorage storage,
-            long diskBytesMax, CatchUps catchUps, Consumer<SnapshotMark> cut) {
+    Compaction(Group group, Consumer<GroupEffect> effects, GroupStorage storage, long diskBytesMax,
+            CatchUps catchUps, Consumer<SnapshotMark> cut) {
         this.group = group;
         this.effects = effects;
         this.storage = storage;

@@ -16,11 +16,11 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.agreement.Agreement;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.storage.LogMemory;
@@ -145,8 +145,8 @@ public final class GroupRecovery {
      * @throws IOException if the disk fails, or if state and log do not match and no other
      *     member can help
      */
-    public Recovered recover(GroupStorage storage, FileRestore files,
-            @Nullable Agreement agreement) throws IOException {
+    public Recovered recover(GroupStorage storage, FileRestore files, @Nullable Agreement agreement)
+            throws IOException {
         readLog();
         AppliedState applied = files.recover(machine, machine.recover(), mark.id());
         if (mark.index() == 0 && hardState.isEmpty()) {

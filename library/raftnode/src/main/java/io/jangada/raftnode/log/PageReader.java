@@ -2,9 +2,9 @@
 package io.jangada.raftnode.log;
 
 import io.jangada.raft.model.Entry;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;

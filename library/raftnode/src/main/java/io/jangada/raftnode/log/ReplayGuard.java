@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.SkippedEntries;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.SkippedEntries;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

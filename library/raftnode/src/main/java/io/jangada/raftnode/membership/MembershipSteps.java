@@ -8,10 +8,10 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.MembershipStep;
-import io.jangada.raftnode.group.MembershipStep.Verdict;
-import io.jangada.raftnode.group.MembershipView;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.MembershipStep;
+import io.jangada.raftnode.state.MembershipStep.Verdict;
+import io.jangada.raftnode.state.MembershipView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -173,8 +173,7 @@ public final class MembershipSteps {
         private long retryTick = -1;
         private boolean removesThis;
 
-        Change(Function<MembershipView, Optional<ConfChange>> change,
-                Consumer<GroupEffect> effects,
+        Change(Function<MembershipView, Optional<ConfChange>> change, Consumer<GroupEffect> effects,
                 long patienceTicks) {
             this.change = change;
             this.effects = effects;

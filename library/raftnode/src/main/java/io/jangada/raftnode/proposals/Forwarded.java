@@ -9,13 +9,13 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupStatus;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.protocol.internal.RefusalReason;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupStatus;
+import io.jangada.raftnode.state.Inbox;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +34,7 @@ import java.util.stream.Collectors;
  * @param changes this member's changes of membership
  */
 public record Forwarded(long group, long member, Network network, Inbox inbox,
-        PendingProposals<?> proposals,
-        PendingProposals<MembershipResult> changes) {
+        PendingProposals<?> proposals, PendingProposals<MembershipResult> changes) {
 
     /**
      * Refuses the commands in {@code proposed} and notifies their proposer. This member leads, but

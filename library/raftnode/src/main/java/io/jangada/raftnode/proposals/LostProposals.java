@@ -2,7 +2,7 @@
 package io.jangada.raftnode.proposals;
 
 import io.jangada.raft.DropReason;
-import io.jangada.raftnode.group.Group;
+import io.jangada.raftnode.state.Group;
 import java.util.List;
 
 /**

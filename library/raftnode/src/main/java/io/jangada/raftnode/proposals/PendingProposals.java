@@ -9,9 +9,9 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -193,8 +193,8 @@ final class PendingProposals<T> {
      * @param coreTerm returns the core's term, on the node loop
      * @param leadsIn whether the core leads in a term, on the node loop
      */
-    PendingProposals(long firstSequence, int countMax, Endings<T> endings,
-            LongSupplier leader, LongSupplier coreTerm, LongPredicate leadsIn) {
+    PendingProposals(long firstSequence, int countMax, Endings<T> endings, LongSupplier leader,
+            LongSupplier coreTerm, LongPredicate leadsIn) {
         sequence = new AtomicLong(firstSequence);
         pending = new SequenceMap<>(countMax);
         this.endings = endings;

@@ -6,8 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupPart;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerClocks;
@@ -16,6 +14,8 @@ import io.jangada.raftnode.sessions.SessionClock;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupPart;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -41,8 +41,8 @@ public final class SessionProposals<R> implements GroupPart {
     private boolean hasWarned;
 
     /** @param sessions null if the state machine has none */
-    public SessionProposals(Group group, Proposals<R> proposals,
-            @Nullable SessionSetup sessions, PeerClocks clocks, LogLevels levels) {
+    public SessionProposals(Group group, Proposals<R> proposals, @Nullable SessionSetup sessions,
+            PeerClocks clocks, LogLevels levels) {
         this.group = group;
         this.proposals = proposals;
         clock = new SessionClock(group.id(), group.memberId(),

@@ -3,11 +3,11 @@ package io.jangada.raftnode.reads;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.loops.ApplyLoop;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,8 +34,7 @@ public final class QueuedReads {
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
     /** @param ready runs on the apply loop */
-    public QueuedReads(Group group, Inbox inbox, Consumer<GroupEffect> effects,
-            ApplyLoop applyLoop,
+    public QueuedReads(Group group, Inbox inbox, Consumer<GroupEffect> effects, ApplyLoop applyLoop,
             Consumer<CompletableFuture<ReadResult>> ready,
             BiConsumer<CompletableFuture<ReadResult>, DropReason> refused) {
         this.group = group;

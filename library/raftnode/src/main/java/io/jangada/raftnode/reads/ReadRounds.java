@@ -5,10 +5,10 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadState;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.group.AppliedIndex;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
+import io.jangada.raftnode.state.AppliedIndex;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,8 +113,7 @@ final class ReadRounds {
      * @param retryTicks the number of ticks after which a round repeats its request
      */
     ReadRounds(Inbox inbox, Consumer<GroupEffect> effects, AppliedIndex applied, long run,
-            int countMax,
-            long retryTicks) {
+            int countMax, long retryTicks) {
         this.inbox = inbox;
         this.effects = effects;
         this.applied = applied;

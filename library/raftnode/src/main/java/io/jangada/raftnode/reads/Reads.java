@@ -8,16 +8,16 @@ import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.group.AppliedIndex;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEffect;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.GroupPart;
-import io.jangada.raftnode.group.Inbox;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.state.AppliedIndex;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Inbox;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +70,7 @@ public final class Reads implements GroupPart {
 
     /** @param run a random number for this start of the group */
     public Reads(Group group, Inbox inbox, Consumer<GroupEffect> effects, ApplyLoop applyLoop,
-            Storage storage,
-            AppliedIndex applier, GroupClock clock, long run) {
+            Storage storage, AppliedIndex applier, GroupClock clock, long run) {
         this.group = group;
         this.inbox = inbox;
         this.applyLoop = applyLoop;

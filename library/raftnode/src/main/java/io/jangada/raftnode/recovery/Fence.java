@@ -7,11 +7,11 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.SupersededException;
-import io.jangada.raftnode.group.Group;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -44,13 +44,17 @@ public final class Fence {
     /** No command begins with this byte, so a member of range 0 drops a stamped proposal as one of an unknown format. */
     private static final int STAMP_FORMAT = 0;
 
+    /** What the network's threads check for each message. A member {@code isSettled} in its range once it has a log or a leader. */
+    private record State(int range, boolean isSettled, Lineage lineage, int rangeMin) {
+        State(int range, boolean isSettled, Lineage lineage) {
+            this(range, isSettled, lineage, lineage.rangeMin());
+        }
+    }
+
     private final Group group;
     private final BooleanSupplier hasLostAll;
-    /* Written under the lock, read by any thread. */
-    private volatile int range;
-    private volatile boolean isSettled;
-    private volatile Lineage lineage = Lineage.NONE;
-    private volatile int rangeMin;
+    /** Written under the lock, read by any thread. */
+    private volatile State state;
     private boolean mayGoBack;
     private boolean hasWarned;
 
@@ -62,15 +66,15 @@ public final class Fence {
     public Fence(Group group, long storedTerm, BooleanSupplier hasLostAll) {
         this.group = group;
         this.hasLostAll = hasLostAll;
-        range = Generations.range(storedTerm);
         mayGoBack = group.status().term() < storedTerm;
-        isSettled = group.status().membership().isKnown();
+        state = new State(Generations.range(storedTerm), group.status().membership().isKnown(),
+                Lineage.NONE);
     }
 
     /** Takes the lineage from the host's record. Calls may overtake each other. */
     public synchronized void follow(Lineage known) {
-        lineage = lineage.merge(known);
-        rangeMin = lineage.rangeMin();
+        State old = state;
+        state = new State(old.range(), old.isSettled(), old.lineage().merge(known));
     }
 
     /**
@@ -78,12 +82,12 @@ public final class Fence {
      * only voter needs no messages to serve.
      */
     public Optional<SupersededException> verdict(EntryId last) {
-        if (Generations.range(last.term()) >= rangeMin || last.index() == 0
+        if (Generations.range(last.term()) >= state.rangeMin() || last.index() == 0
                 || (Generations.isEmptyStart(last)
                         && !OnlyVoter.is(group.memberId(), group.status().confState()))) {
             return Optional.empty();
         }
-        Lineage known = lineage;
+        Lineage known = state.lineage();
         return Optional.of(known.hasRivals()
                 ? new SupersededException(group.id(),
                         known.standing().stream().map(Lineage.Recovery::generation).toList())
@@ -92,12 +96,12 @@ public final class Fence {
 
     /** Whether a recovery has begun this member's generation or a later one. The configured members then need not have the group. */
     public boolean followsRecovery() {
-        return lineage.reaches(group.status().term());
+        return state.lineage().reaches(group.status().term());
     }
 
     /** Explains why a member whose log ends at {@code last} has begun no group, if a recovery is the reason. */
     public Optional<String> explainWait(EntryId last) {
-        Lineage known = lineage;
+        Lineage known = state.lineage();
         if (group.config().start() != GroupStart.NEW || known.admits(last.term())) {
             return Optional.empty();
         }
@@ -113,7 +117,7 @@ public final class Fence {
 
     /** Returns {@code message} as the peer must get it. */
     public Message outgoing(Message message) {
-        if (!(message instanceof Message.Propose proposed) || range == 0) {
+        if (!(message instanceof Message.Propose proposed) || state.range() == 0) {
             return message;
         }
         List<Entry> entries = new ArrayList<>(proposed.entries().size() + 1);
@@ -124,43 +128,45 @@ public final class Fence {
 
     /** Returns {@code message} as the group must get it; null if it belongs to another range. */
     public @Nullable Message incoming(Message message) {
-        if (message instanceof Message.Propose proposed && range != 0) {
+        if (message instanceof Message.Propose proposed && state.range() != 0) {
             List<Entry> entries = proposed.entries();
             return entries.size() > 1 && entries.getFirst().equals(stamp())
                     ? new Message.Propose(proposed.from(), proposed.to(),
                             entries.subList(1, entries.size()))
                     : null;
         }
-        if (message.term() != 0 && Generations.range(message.term()) < rangeMin) {
+        if (message.term() != 0 && Generations.range(message.term()) < state.rangeMin()) {
             return null;
         }
-        return message.term() == 0 || (isSettled && isOwn(message.term())) || maybeMoveOn(message)
-                ? message
-                : null;
+        return message.term() == 0 || (state.isSettled() && isOwn(message.term()))
+                || maybeMoveOn(message)
+                        ? message
+                        : null;
     }
 
     /** Whether {@code term} is in this member's range. */
     public boolean isOwn(long term) {
-        return Generations.range(term) == range;
+        return Generations.range(term) == state.range();
     }
 
     private Entry stamp() {
         return new Entry(0, 0, EntryType.NORMAL,
-                new FieldWriter().int8(STAMP_FORMAT).int32(range).toBytes());
+                new FieldWriter().int8(STAMP_FORMAT).int32(state.range()).toBytes());
     }
 
     /** Returns whether {@code message} is in this member's range afterwards. */
     private synchronized boolean maybeMoveOn(Message message) {
+        State old = state;
+        int range = old.range();
         int sent = Generations.range(message.term());
         boolean isFromLeader = message instanceof Message.Heartbeat
                 || message instanceof Message.AppendRequest
                 || message instanceof Message.InstallSnapshot;
         boolean follows = sent >= range
-                ? !isSettled || (isFromLeader && hasLostAll.getAsBoolean())
+                ? !old.isSettled() || (isFromLeader && hasLostAll.getAsBoolean())
                 : isFromLeader && mayGoBack;
         if (follows && Generations.of(message.term()) <= Generations.MAX) {
-            range = sent;
-            isSettled = isFromLeader;
+            state = new State(sent, isFromLeader, old.lineage());
             mayGoBack = false;
         } else if (sent != range && !hasWarned) {
             hasWarned = true;
@@ -171,6 +177,6 @@ public final class Fence {
                             + ", so they ignore each other: where the group is outdated, export it,"
                             + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }
-        return sent == range;
+        return sent == state.range();
     }
 }

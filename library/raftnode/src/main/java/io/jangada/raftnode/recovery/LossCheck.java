@@ -4,7 +4,6 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
@@ -12,6 +11,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
+import io.jangada.raftnode.state.Groups;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -49,7 +49,7 @@ public final class LossCheck {
     private static final int NO_DATA_TICKS = 100;
 
     private final MemberFile file;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final PromiseLedger ledger;
     private final LossScope scope;
     private final Clock clock;
@@ -64,7 +64,7 @@ public final class LossCheck {
     /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
-    public LossCheck(MemberFile file, Groups<VotingGroup> groups, PromiseLedger ledger,
+    public LossCheck(MemberFile file, Groups<Recovery> groups, PromiseLedger ledger,
             LossScope scope, Clock clock) {
         this.file = file;
         this.groups = groups;
@@ -91,7 +91,7 @@ public final class LossCheck {
      * Only a leader ends a loss, and only members without one elect it. A start with NEW has no log only after a discard. Any other member
      * waits, because its group may have moved to hosts that it does not know.
      */
-    private void failIfNobodyHasData(VotingGroup group) {
+    private void failIfNobodyHasData(Recovery group) {
         boolean isHopeless = group.group().config().start() == GroupStart.NEW
                 && !group.status().isStopped() && group.status().leader() == 0
                 && group.storage().lastIndex() == 0
@@ -113,7 +113,7 @@ public final class LossCheck {
 
     private void check(long id, int ticks) {
         waiting.remove(id);
-        VotingGroup group = groups.get(id);
+        Recovery group = groups.get(id);
         if (group != null) {
             group.votingRight().checkAnswers(ticks);
             if (group.votingRight().needsTicks()) {
@@ -124,9 +124,9 @@ public final class LossCheck {
 
     /** Reads the durable terms and commit indexes for {@link #wholeReport}. */
     public void refresh() {
-        durable = groups.stream().sorted(Comparator.comparingLong(VotingGroup::id))
+        durable = groups.stream().sorted(Comparator.comparingLong(Recovery::id))
                 .limit(GroupSet.COUNT_MAX)
-                .collect(Collectors.toMap(VotingGroup::id, group -> group.storage().durable()));
+                .collect(Collectors.toMap(Recovery::id, group -> group.storage().durable()));
     }
 
     /** The report about all groups, for a peer that gets no pages. Any thread. */
@@ -134,7 +134,7 @@ public final class LossCheck {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
-        for (VotingGroup group : groups.stream().toList()) {
+        for (Recovery group : groups.stream().toList()) {
             Report.Loss loss = loss(group, record);
             if (loss != null) {
                 losses.put(group.id(), loss);
@@ -159,14 +159,14 @@ public final class LossCheck {
     }
 
     /** The current report about {@code group}, for a page to {@code peer}. */
-    GroupReport report(long peer, VotingGroup group) {
+    GroupReport report(long peer, Recovery group) {
         Report.Loss loss = loss(group, file.saved());
         return new GroupReport(group.storage().durable(), asks(group.votingRight(), peer, loss),
                 loss);
     }
 
     /** A report names a loss only once that is on the disk; until then it keeps asking about the group. */
-    static Report.@Nullable Loss loss(VotingGroup group, MemberRecord record) {
+    static Report.@Nullable Loss loss(Recovery group, MemberRecord record) {
         Boolean wasVoter = record.losses.get(group.id());
         return group.votingRight().state() == State.LOST_DATA && wasVoter != null
                 ? new Report.Loss(group.votingRight().token(), wasVoter)
@@ -232,7 +232,7 @@ public final class LossCheck {
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
-        for (VotingGroup group : groups.stream().toList()) {
+        for (Recovery group : groups.stream().toList()) {
             started.add(group.id());
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
@@ -242,7 +242,7 @@ public final class LossCheck {
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data, or is left behind. */
-    private boolean recordLoss(VotingGroup group, long peer, Run run) {
+    private boolean recordLoss(Recovery group, long peer, Run run) {
         VotingRight right = group.votingRight();
         PeerReports shared = ledger.of(peer);
         if (!right.knowsMembers() || (right.isAlone() && !shared.hasReportedAll())) {

@@ -30,13 +30,13 @@ final class PageSender {
     private static final int WAIT_TICKS_MAX = 16;
 
     /** A page without an answer. {@code groups} are the starts of groups for which its reports speak. */
-    private record Open(List<VotingGroup> groups, Map<Long, GroupReport> reports, Set<Long> gone,
+    private record Open(List<Recovery> groups, Map<Long, GroupReport> reports, Set<Long> gone,
             boolean hasMore) {}
 
     private final long peer;
     private final Peers peers;
     private final LossCheck check;
-    private final Map<Long, VotingGroup> shared = new HashMap<>();
+    private final Map<Long, Recovery> shared = new HashMap<>();
     /** The groups for the next pages, the longest wait first. */
     private final SequencedSet<Long> due = new LinkedHashSet<>();
     /** The groups that must ask again once the peer has accepted this run. */
@@ -57,7 +57,7 @@ final class PageSender {
     }
 
     /** Puts {@code group} on one of the next pages. */
-    void report(VotingGroup group) {
+    void report(Recovery group) {
         shared.put(group.id(), group);
         due.add(group.id());
     }
@@ -97,12 +97,12 @@ final class PageSender {
     private Open nextPage() {
         number++;
         isWanted = false;
-        List<VotingGroup> groups = new ArrayList<>();
+        List<Recovery> groups = new ArrayList<>();
         Map<Long, GroupReport> reports = new HashMap<>();
         Set<Long> gone = new HashSet<>();
         for (int i = 0; i < ReportPage.GROUPS_MAX && !due.isEmpty(); i++) {
             long id = due.removeFirst();
-            VotingGroup group = shared.get(id);
+            Recovery group = shared.get(id);
             if (group == null) {
                 gone.add(id);
                 continue;
@@ -124,7 +124,7 @@ final class PageSender {
             return;
         }
         open = null;
-        for (VotingGroup group : page.groups()) {
+        for (Recovery group : page.groups()) {
             GroupReport sent = Objects.requireNonNull(page.reports().get(group.id()));
             group.votingRight().warned(peer, !sent.votes());
             if (sent.asks()) {
@@ -144,7 +144,7 @@ final class PageSender {
         }
     }
 
-    private void answered(VotingGroup group, RecoveryAnswer answer) {
+    private void answered(Recovery group, RecoveryAnswer answer) {
         if (!check.counts(answer)) {
             refused.add(group.id());
         } else if (!answer.promises().containsKey(group.id())

@@ -2,11 +2,11 @@
 package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.state.Groups;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,11 +42,11 @@ public final class PagedReports {
             Electorate own, Electorate ofPeers) {}
 
     /** A group at the last update, and the peers to which it reports. */
-    private record Seen(VotingGroup group, Urgent urgent, EntryId durable, List<Long> peers) {}
+    private record Seen(Recovery group, Urgent urgent, EntryId durable, List<Long> peers) {}
 
     private final Peers table;
     private final MemberFile file;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final LossCheck check;
     private final PromiseLedger ledger;
     private final Map<Long, Seen> seen = new HashMap<>();
@@ -63,7 +63,7 @@ public final class PagedReports {
      */
     private final Set<Long> deserted = new TreeSet<>();
 
-    public PagedReports(Peers table, MemberFile file, Groups<VotingGroup> groups, LossCheck check,
+    public PagedReports(Peers table, MemberFile file, Groups<Recovery> groups, LossCheck check,
             PromiseLedger ledger) {
         this.table = table;
         this.file = file;
@@ -74,7 +74,7 @@ public final class PagedReports {
 
     /** Looks at a group that may have started, changed or gone. */
     public void update(long id) {
-        VotingGroup group = groups.get(id);
+        Recovery group = groups.get(id);
         Seen before = seen.get(id);
         if (group == null) {
             withdraw(id);
@@ -104,7 +104,7 @@ public final class PagedReports {
     }
 
     /* Finds the group's peers anew, and reports to all of them. */
-    private void share(VotingGroup group, Urgent urgent) {
+    private void share(Recovery group, Urgent urgent) {
         long id = group.id();
         withdraw(id);
         Set<Long> peers = group.members();

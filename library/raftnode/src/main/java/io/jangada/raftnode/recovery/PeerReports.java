@@ -29,7 +29,7 @@ final class PeerReports {
             Map.of(), Map.of());
 
     private final long peer;
-    private final Supplier<Stream<VotingGroup>> groups;
+    private final Supplier<Stream<Recovery>> groups;
     /** The current run's last report about each group. */
     private final Map<Long, GroupReport> reports = new ConcurrentHashMap<>();
     /** The highest term and index that earlier runs had. */
@@ -49,7 +49,7 @@ final class PeerReports {
     private volatile Report others = SILENT;
 
     /* A saved log is a promise even within its run: the peer asks about that group again only after it has started the group again. */
-    PeerReports(long peer, Supplier<Stream<VotingGroup>> groups, MemberRecord.Logs saved) {
+    PeerReports(long peer, Supplier<Stream<Recovery>> groups, MemberRecord.Logs saved) {
         this.peer = peer;
         this.groups = groups;
         run = saved.run();
@@ -148,7 +148,7 @@ final class PeerReports {
     }
 
     /** Keeps the current run's promise to {@code group} for the questions of later runs. */
-    synchronized void holdPromise(VotingGroup group) {
+    synchronized void holdPromise(Recovery group) {
         hold(group.id(), group.acknowledgements().takePromise(peer));
     }
 

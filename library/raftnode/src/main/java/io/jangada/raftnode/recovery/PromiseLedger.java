@@ -3,8 +3,6 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Groups;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.GroupReport;
@@ -15,6 +13,8 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Groups;
 import io.jangada.wal.disk.Disk;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,13 +45,13 @@ public final class PromiseLedger {
     private final Executor fileWork;
     private final MemberFile file;
     private final PeerLogsFile logsFile;
-    private final Groups<VotingGroup> groups;
+    private final Groups<Recovery> groups;
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
     /** By peer, until when its accepted run counts as alive. */
     private final Map<Long, Long> aliveUntilNanos = new HashMap<>();
     private boolean usesLogsFile;
 
-    public PromiseLedger(Peers table, MemberFile file, Groups<VotingGroup> groups, Disk disk,
+    public PromiseLedger(Peers table, MemberFile file, Groups<Recovery> groups, Disk disk,
             Executor fileWork, Clock clock) {
         this.table = table;
         this.fileWork = fileWork;
@@ -101,7 +101,7 @@ public final class PromiseLedger {
     }
 
     /** Keeps the promises that peers have made to a group that has stopped. Any thread. */
-    public void keepPromises(VotingGroup group) {
+    public void keepPromises(Recovery group) {
         peers.values().forEach(peer -> peer.holdPromise(group));
     }
 
@@ -151,7 +151,7 @@ public final class PromiseLedger {
     }
 
     /* A member cannot repair a peer that has another generation of the group. */
-    private List<VotingGroup> withLoss(Report report) {
+    private List<Recovery> withLoss(Report report) {
         return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.isOwn(report.about(group.id()).durable()))
                 .toList();
@@ -163,7 +163,7 @@ public final class PromiseLedger {
         Map<Long, Electorate> electorates = new HashMap<>();
         int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX;
         for (long id : new TreeSet<>(report.asks().named())) {
-            VotingGroup group = groups.get(id);
+            Recovery group = groups.get(id);
             if (group != null && !group.status().electorate().voters().isEmpty()) {
                 Electorate voters = group.status().electorate();
                 if (voters.index() > report.durable().getOrDefault(id, EntryId.ZERO).index()) {
@@ -190,7 +190,7 @@ public final class PromiseLedger {
 
     private Set<Long> voterIn(long peer, Report report) {
         Set<Long> voterIn = new HashSet<>();
-        for (VotingGroup group : withLoss(report)) {
+        for (Recovery group : withLoss(report)) {
             Report.Loss loss = report.losses().get(group.id());
             if (loss != null && !loss.wasVoter() && group.rejoin().leadsVoter(peer)) {
                 voterIn.add(group.id());

@@ -2,7 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

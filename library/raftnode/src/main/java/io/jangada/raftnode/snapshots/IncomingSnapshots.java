@@ -8,12 +8,12 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
-import io.jangada.raftnode.group.AppliedIndex;
-import io.jangada.raftnode.group.Group;
-import io.jangada.raftnode.group.GroupEvent;
-import io.jangada.raftnode.group.Inbox;
-import io.jangada.raftnode.group.ReceivedSnapshot;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.raftnode.state.AppliedIndex;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
@@ -48,8 +48,8 @@ final class IncomingSnapshots {
     /** Those of them that the core has accepted. Written by the node loop, read by {@link #receive}. */
     private final Set<EntryId> accepted = ConcurrentHashMap.newKeySet();
 
-    IncomingSnapshots(Group group, Inbox inbox, AppliedIndex applied,
-            SnapshotStore store, @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
+    IncomingSnapshots(Group group, Inbox inbox, AppliedIndex applied, SnapshotStore store,
+            @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
         this.group = group;
         this.applied = applied;
         this.sets = sets;

@@ -3,7 +3,7 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.state.ReceivedSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.wal.SnapshotReceiver;
 import io.jangada.wal.SnapshotStore;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.group.ReceivedSnapshot;
+import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;

@@ -1,0 +1,124 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AlreadyBegunException;
+import io.jangada.raftnode.LeftBehindException;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.GroupStatus;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.SkippedEntries;
+import io.jangada.raftnode.storage.GroupStorage;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The recovery of one group, and the group as the host's introductions see it. Belongs to the node loop; any thread may call the accessors.
+ *
+ * @param atOnce gives the group an event without a queue
+ * @param votingRight decides whether this member may vote
+ * @param acknowledgements decides which acknowledgements of peers count
+ * @param rejoin repairs peers while this member leads
+ */
+public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fence fence,
+        GroupStorage storage, VotingRight votingRight, Acknowledgements acknowledgements,
+        Rejoin rejoin) implements GroupPart {
+
+    private static final Logger RIVALS_LOGGER = Loggers.named("gossip.Rivals");
+
+    public long id() {
+        return group.id();
+    }
+
+    public GroupStatus status() {
+        return group.status();
+    }
+
+    public SkippedEntries skipped() {
+        return group.skipped();
+    }
+
+    /** See {@link Group#members}. */
+    public Set<Long> members() {
+        return group.members();
+    }
+
+    /** Whether {@code log} is empty, or of this generation of the group. */
+    boolean isOwn(EntryId log) {
+        return log.term() == 0 || fence.isOwn(log.term());
+    }
+
+    /** Whether {@code promise} was made in an earlier generation of the group. */
+    boolean isOutdated(EntryId promise) {
+        return !isOwn(promise) && promise.term() < storage.durable().term();
+    }
+
+    /** Takes the next step of the repair if {@code report} names a loss. */
+    public void maybeRepair(long peer, GroupReport report) {
+        Report.Loss loss = report.loss();
+        if (loss == null) {
+            return;
+        }
+        if (acknowledgements.isIntact(peer, report)) {
+            rejoin.receiveRepairedLoss(peer, loss);
+        } else {
+            rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
+        }
+    }
+
+    /**
+     * Called just before {@code change} takes effect. If it ends a peer's recovery, that peer's acknowledgements count again.
+     */
+    public void beforeChange(ConfChange change) {
+        Rejoin.token(change).ifPresent(
+                token -> acknowledgements.promoted(change.changes().getFirst().nodeId(), token));
+    }
+
+    /** Called after {@code change} is applied. If it ends this member's recovery, this member votes again. */
+    public void afterChange(ConfChange change) {
+        Rejoin.token(change).ifPresent(votingRight::promoted);
+    }
+
+    @Override
+    public void leaderChanged(long leader) {
+        rejoin.leaderChanged();
+    }
+
+    /** Handles the claim of {@code peer} that the group has begun without this member. Stops the group if it is still in its initial state. */
+    public void begunWithout(long peer) {
+        if (storage.durable().equals(Generations.BOOTSTRAP)) {
+            inbox.fail(new AlreadyBegunException(group.memberId(), group.id(), peer));
+        }
+    }
+
+    /**
+     * Handles the leader of a rival: a group with the same number that other members have begun separately. Both groups would acknowledge
+     * writes, so this member stops its group or logs an error.
+     */
+    public void rivalHeard(Member leader) {
+        if (votingRight.state() == VotingRight.State.LEFT_BEHIND) {
+            inbox.fail(new LeftBehindException(group.memberId(), group.id(), leader));
+        } else if (group.leads() && votingRight.hasAnswerOf(leader.id())
+                && !status().hasHeardRival()) {
+            group.rivalHeard();
+            RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
+                    "there are two groups of this number, and each acknowledges"
+                            + " writes: member {1} leads one alone, and member {2} leads members that have"
+                            + " begun it anew. Choose one side, and export the group on the other: it has the"
+                            + " only copy of its writes. Then destroy this group there, start it with"
+                            + " GroupStart.JOIN and an empty state, and let the leader add those members"
+                            + " group={0,number,#}",
+                    group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
+        }
+    }
+}

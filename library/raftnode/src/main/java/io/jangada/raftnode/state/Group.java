@@ -1,0 +1,398 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.state;
+
+import io.jangada.raft.DropReason;
+import io.jangada.raft.LocalEvent;
+import io.jangada.raft.RawNode;
+import io.jangada.raft.RoleName;
+import io.jangada.raft.SoftState;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.StateComparison;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all parts of a group share: time, leader, members, disks and sleep. It calls no part. After each change it publishes a
+ * {@link GroupStatus}, and only then hands out the change's effects.
+ *
+ * <p>Only the node loop changes it, unless a method says otherwise. Any thread may read it, except through {@link #core} and {@link #health}.
+ */
+public final class Group {
+    private static final Logger LOGGER = Loggers.named("membership.Standing");
+
+    private final GroupConfig config;
+    private final long memberId;
+    private final LogLevels levels;
+    private final FullDisks disks;
+    private final ApplyHealth apply;
+    private final CoreView core;
+    private final PeerHealth health;
+    private final SkippedEntries skipped;
+    private final Clock clock;
+    private final Consumer<GroupEffect> out;
+    private final Observers observers = new Observers(this);
+    private final Laziness laziness = new Laziness();
+    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private long now;
+    private long requestTick;
+    private long term;
+    private RoleName role = RoleName.FOLLOWER;
+    private long leader;
+    private long servedTerm;
+    private AppliedMembership membership;
+    private Map<Long, Integer> priorities = Map.of();
+    private boolean isRemoved;
+    private boolean votes;
+    private boolean isLogFull;
+    private boolean isStateFull;
+    private boolean isBacklogFull;
+    private @Nullable DropReason refusal;
+    private boolean isAsleep;
+    private boolean hasHeardRival;
+    private OptionalLong unreadableNanos = OptionalLong.empty();
+    private long firstIndex;
+    private boolean isUnelectable;
+    private @Nullable StateComparison difference;
+    private boolean isStopped;
+    private @Nullable Throwable failure;
+
+    /** Written by the node loop after each change, read by all. */
+    private volatile GroupStatus status;
+    /** Written by the state machine's thread, read by all. */
+    private volatile boolean isThrottled;
+
+    /** A follower that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
+    public Group(GroupConfig config, RawNode raw, AppliedState applied, PeerHealth health,
+            UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
+            Consumer<GroupEffect> out) {
+        this.config = config;
+        this.health = health;
+        this.clock = clock;
+        this.out = out;
+        this.levels = levels;
+        core = new CoreView(raw);
+        skipped = new SkippedEntries(config.skippedEntries(), standIn, applied.index());
+        membership = AppliedMembership.of(applied.index(), applied.confState());
+        memberId = core.basicStatus().id();
+        term = core.term();
+        disks = new FullDisks(memberId, health);
+        apply = new ApplyHealth(config.tick());
+        isRemoved = membership.lacks(memberId);
+        status = currentStatus();
+    }
+
+    /** Lets a tick pass. {@code isLogOverLimit}: the log is above its limit on the disk, and has unapplied entries of this group only there. */
+    public void tick(boolean isLogOverLimit) {
+        now++;
+        requestTick += isThrottled ? 0 : 1;
+        List<GroupEffect> effects = new ArrayList<>();
+        if (apply.tick(now, core.basicStatus())) {
+            effects.add(new GroupEffect.GiveWayToQuicker());
+        }
+        // A burst also pushes unapplied entries out of memory, and must not count as a full disk.
+        if (isBacklogFull != (apply.isBehind() && isLogOverLimit)) {
+            isBacklogFull = !isBacklogFull;
+            effects.add(new GroupEffect.Introduce());
+            if (isBacklogFull) {
+                LOGGER.log(level(Level.WARNING, "the state machine lags"),
+                        "the state machine lags, and the log is at its limit on the disk group="
+                                + id());
+            }
+        }
+        decideOnDisks(effects);
+        publish(effects);
+    }
+
+    public void termChanged(long next) {
+        List<GroupEffect> effects = new ArrayList<>();
+        maybeEndLeadership(effects);
+        term = next;
+        publish(effects);
+    }
+
+    /** Follows the core to another leader or role. */
+    public void roleChanged(SoftState state) {
+        List<GroupEffect> effects = new ArrayList<>();
+        long inTerm = term;
+        if (state.role() != RoleName.LEADER) {
+            maybeEndLeadership(effects);
+        }
+        if (state.leader() != leader) {
+            leader = state.leader();
+            LOGGER.log(level(Level.INFO, "leader changed"),
+                    "leader changed group={0,number,#} member={1} leader={2} term={3}", id(),
+                    Long.toHexString(memberId), Long.toHexString(leader), term);
+            effects.add(new GroupEffect.FollowLeader(leader));
+            effects.add(new GroupEffect.Rebalance());
+            effects.add(new GroupEffect.Notify(one -> one.leaderChanged(state.leader(), inTerm)));
+            decideOnDisks(effects);
+            if (leader == memberId && apply.state().mustNotLead()) { // Raft's elections look only at the logs.
+                effects.add(new GroupEffect.GiveUpLeadership());
+            }
+        }
+        if (state.role() != role) {
+            role = state.role();
+            effects.add(new GroupEffect.Notify(one -> one.roleChanged(state.role(), inTerm)));
+        }
+        publish(effects);
+    }
+
+    /** Records that the state machine has applied an entry of {@code appliedTerm}, and so all entries of earlier terms. */
+    public void termApplied(long appliedTerm) {
+        if (role == RoleName.LEADER && appliedTerm == term && servedTerm == 0) {
+            servedTerm = term;
+            publish(new GroupEffect.Notify(one -> one.leadershipBegan(appliedTerm)));
+        }
+    }
+
+    private void maybeEndLeadership(List<GroupEffect> effects) {
+        long ended = servedTerm;
+        if (ended != 0) {
+            servedTerm = 0;
+            effects.add(new GroupEffect.Notify(one -> one.leadershipEnded(ended)));
+        }
+    }
+
+    /** Returns whether the group moves away from this host: this member is removed, or gives up its vote. */
+    public boolean membershipChanged(long index, ConfState next) {
+        boolean wasVoter = membership.confState().voters().contains(memberId);
+        membership = AppliedMembership.of(index, next);
+        isRemoved = membership.lacks(memberId);
+        publish(new GroupEffect.Rebalance());
+        return isRemoved || (votes && wasVoter && !next.voters().contains(memberId));
+    }
+
+    public void removedBy(long peer) {
+        isRemoved = true;
+        publish(new GroupEffect.Notify(one -> one.removedBy(peer)));
+    }
+
+    public void recoveryAdvanced(boolean mayVote) {
+        List<GroupEffect> effects = new ArrayList<>();
+        if (votes != mayVote) {
+            votes = mayVote;
+            effects.add(new GroupEffect.StepCore(new LocalEvent.Abstain(!votes)));
+        }
+        effects.add(new GroupEffect.SendReport());
+        publish(effects);
+    }
+
+    public void prioritiesSet(Map<Long, Integer> next) {
+        if (!next.equals(priorities)) {
+            priorities = next;
+            publish(new GroupEffect.Rebalance());
+        }
+    }
+
+    public void logFull(boolean isFull) {
+        disksChanged(isFull, isStateFull);
+    }
+
+    public void stateFull(boolean isFull) {
+        disksChanged(isLogFull, isFull);
+    }
+
+    private void disksChanged(boolean log, boolean state) {
+        List<GroupEffect> effects = new ArrayList<>();
+        isLogFull = log;
+        isStateFull = state;
+        effects.add(new GroupEffect.Introduce());
+        decideOnDisks(effects);
+        publish(effects);
+    }
+
+    private void decideOnDisks(List<GroupEffect> effects) {
+        boolean isFull = isLogFull || isStateFull || isBacklogFull;
+        boolean hasRefused = refusal != null;
+        refusal = leader == memberId
+                ? disks.lead(isFull, membership, effects)
+                : disks.follow(isFull);
+        if (hasRefused != (refusal != null)) {
+            effects.add(new GroupEffect.Notify(one -> one.diskFull(!hasRefused)));
+        }
+    }
+
+    public void applyChecked(GroupEvent.ApplyChecked check, boolean isRestoring) {
+        apply.checked(check, isRestoring, status.lacksRoom());
+        publish();
+    }
+
+    /** Records that this leader has refused a proposal at {@code RaftConfig.maxUncommittedBytes}. */
+    public void overloaded() {
+        apply.refused();
+    }
+
+    /** Records whether the state machine's storage holds its writes back on purpose. The state machine's thread. */
+    public void throttled(boolean isNow) {
+        isThrottled = isNow;
+    }
+
+    public void asleep(boolean isNow) {
+        isAsleep = isNow;
+        publish();
+    }
+
+    public void logBeginsAt(long index) {
+        firstIndex = index;
+        publish();
+    }
+
+    /** Records that the disk has failed to give old entries back. */
+    public void readFailed() {
+        unreadableNanos = OptionalLong.of(nanos());
+        publish();
+    }
+
+    /** Records that this member leads alone, and has heard the leader of another group of its number. */
+    public void rivalHeard() {
+        hasHeardRival = true;
+        publish();
+    }
+
+    public void unelectable(boolean isNow) {
+        isUnelectable = isNow;
+        publish();
+    }
+
+    /** Records the last difference between the members; null if all agree. */
+    public void membersDiffer(@Nullable StateComparison found) {
+        difference = found;
+        publish();
+    }
+
+    /** Returns true for the first caller, which must stop the group. Any thread. */
+    public boolean maybeBeginStop() {
+        return isStopping.compareAndSet(false, true);
+    }
+
+    public void stopped(@Nullable Throwable cause) {
+        isStopped = true;
+        failure = cause;
+        servedTerm = 0; // Observers reports this with the stop.
+        role = RoleName.FOLLOWER;
+        leader = leader == memberId ? 0 : leader;
+        publish(new GroupEffect.Rebalance(), new GroupEffect.SendReport());
+    }
+
+    private void publish(GroupEffect... effects) {
+        publish(List.of(effects));
+    }
+
+    private void publish(List<GroupEffect> effects) {
+        status = currentStatus();
+        effects.forEach(out);
+    }
+
+    private GroupStatus currentStatus() {
+        return new GroupStatus(term, role, leader, servedTerm, membership, priorities, isRemoved,
+                votes,
+                isLogFull || isStateFull, isBacklogFull, Optional.ofNullable(refusal),
+                isStopped ? ApplyState.KEEPS_UP : apply.state(), isAsleep, hasHeardRival,
+                unreadableNanos, requestTick, firstIndex, isUnelectable,
+                Optional.ofNullable(difference), isStopped, Optional.ofNullable(failure));
+    }
+
+    public GroupStatus status() {
+        return status;
+    }
+
+    public GroupConfig config() {
+        return config;
+    }
+
+    public CoreView core() {
+        return core;
+    }
+
+    public PeerHealth health() {
+        return health;
+    }
+
+    public Observers observers() {
+        return observers;
+    }
+
+    public Laziness laziness() {
+        return laziness;
+    }
+
+    public SkippedEntries skipped() {
+        return skipped;
+    }
+
+    public boolean isThrottled() {
+        return isThrottled;
+    }
+
+    /** Whether the group has stopped, or is stopping. */
+    public boolean isStopped() {
+        return isStopping.get();
+    }
+
+    /** The number of ticks so far. It stands still while the group sleeps. Node loop. */
+    public long now() {
+        return now;
+    }
+
+    /** The time by the host's clock. */
+    public long nanos() {
+        return clock.nanos();
+    }
+
+    /** The number of ticks in {@code nanos}, rounded up; at least 1. */
+    public long ticksIn(long nanos) {
+        return Math.max(1, Math.ceilDiv(nanos, config.tick().toNanos()));
+    }
+
+    /** The number of the group. */
+    public long id() {
+        return config.group();
+    }
+
+    /** This member's ID. */
+    public long memberId() {
+        return memberId;
+    }
+
+    /** Whether this member is the leader. */
+    public boolean leads() {
+        return status.leader() == memberId;
+    }
+
+    /** Whether the state needs no ticks. A leader that refuses commands checks at each tick whether a peer has returned. */
+    public boolean isIdle() {
+        return status.keepsUp() && (!leads() || status.refusal().isEmpty());
+    }
+
+    /** The members, in a new sorted set. Until this member knows them, those of its configuration. */
+    public Set<Long> members() {
+        Set<Long> members = AppliedMembership.ids(status.confState());
+        if (members.isEmpty()) {
+            config.members().forEach(one -> members.add(one.id()));
+        }
+        return members;
+    }
+
+    /** Calls {@link LogLevels#of} for this group. */
+    public Level level(Level level, String event) {
+        return levels.of(level, event, id());
+    }
+}
