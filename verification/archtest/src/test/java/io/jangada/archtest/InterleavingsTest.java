@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.internal.FairLimit;
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
-import io.jangada.raft.RaftConfig;
-import io.jangada.raft.RawNode;
-import io.jangada.raft.Ready;
-import io.jangada.raft.model.ConfState;
+import io.jangada.raft.BasicStatus;
+import io.jangada.raft.Status;
 import io.jangada.raft.model.Message;
-import io.jangada.raft.storage.MemoryStorage;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
@@ -22,16 +19,14 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.host.GroupLoop;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
-import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
-import io.jangada.raftnode.peers.Heartbeats;
-import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.QueuedReads;
 import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.state.CoreView;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.wal.disk.Disk;
@@ -40,7 +35,6 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,7 +75,7 @@ class InterleavingsTest {
     void noStaleReadStaysInItsQueue() {
         explore(() -> {
             AtomicInteger ready = new AtomicInteger();
-            var reads = new QueuedReads(group(core()), event -> true, effect -> {}, applyLoop(1),
+            var reads = new QueuedReads(group(), event -> true, effect -> {}, applyLoop(1),
                     read -> ready.incrementAndGet(), (read, why) -> {});
             Runnable read = () -> reads.add(new CompletableFuture<>());
             race(read, read);
@@ -122,7 +116,7 @@ class InterleavingsTest {
     @Test
     void memberThatJoinsFollowsOnlyOneGeneration() {
         explore(() -> {
-            Fence fence = new Fence(group(core()), 0, () -> false);
+            Fence fence = new Fence(group(), 0, () -> false);
             AtomicInteger followed = new AtomicInteger();
             IntFunction<Runnable> leader = generation -> () -> followed
                     .addAndGet(fence.incoming(new Message.Heartbeat(2, 1,
@@ -188,31 +182,31 @@ class InterleavingsTest {
                 .newLoop(() -> false, failure -> {});
     }
 
-    private static RawNode core() {
-        return new RawNode(RaftConfig.builder(1, MemoryStorage.withConfState(ConfState.EMPTY),
-                new SplittableRandom(1)).asyncStorageWrites(true).build());
-    }
-
-    private static Group group(RawNode core) {
-        Peers peers = peers();
-        var heartbeats = new Heartbeats(peers, new InPlace(), new GroupClock(() -> 0), 1,
-                (peer, group) -> {});
-        return new Group(CONFIG, core, AppliedState.NONE,
-                new PeerHealth(1, peers, heartbeats, peer -> true), entry -> entry, () -> 0,
-                (level, event, group) -> Level.TRACE, effect -> {});
+    /* No race here asks the core or the peers, and Lincheck would take long to instrument them. */
+    @SuppressWarnings("NullAway")
+    private static Group group() {
+        record NoCore(BasicStatus basicStatus, Status status, long term, long leader)
+                implements
+                    CoreView {}
+        return new Group(CONFIG, 1, new NoCore(null, null, 0, 0), AppliedState.NONE, null,
+                entry -> entry, () -> 0, (level, event, group) -> Level.TRACE, effect -> {});
     }
 
     private static GroupLoop groupLoop(EventLoop loop, Consumer<GroupEvent> steps) {
-        RawNode core = core();
-        return new GroupLoop(group(core), core, loop, new GroupClock(() -> 0),
-                new TickQueue(loop, () -> 0, 0), new GroupLoop.Engine() {
+        return new GroupLoop(group(), loop, new TickQueue(loop, () -> 0, 0),
+                new GroupLoop.Engine() {
                     @Override
                     public void step(GroupEvent event) {
                         steps.accept(event);
                     }
 
                     @Override
-                    public void handle(Ready ready) {}
+                    public boolean enqueue(GroupEvent.CoreInput input) {
+                        return true;
+                    }
+
+                    @Override
+                    public void stopCore() {}
 
                     @Override
                     public boolean isIdle() {

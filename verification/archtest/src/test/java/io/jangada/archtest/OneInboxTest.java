@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.archtest;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -24,15 +25,13 @@ class OneInboxTest {
             "membership", "leadership", "recovery");
     private static final String RAFTNODE = "io.jangada.raftnode.";
     private static final Set<String> CORE_QUERIES = Set.of("<init>", "term", "termAt", "leader",
-            "basicStatus", "status", "logPositions", "hasReady");
+            "basicStatus", "status", "logPositions", "hasReady", "channels");
 
     @Test
-    void onlyLoopAndEngineDriveTheCore() {
-        assertThat(origins(accesses().filter(access -> access.getTargetOwner()
-                .isEquivalentTo(Node.class)
-                || (access.getTargetOwner().isEquivalentTo(RawNode.class)
-                        && !CORE_QUERIES.contains(access.getName())))))
-                .containsExactly("GroupEngine", "GroupLoop");
+    void onlyTheEngineDrivesTheCore() {
+        var core = belongToAnyOf(Node.class, RawNode.class);
+        assertThat(origins(accesses().filter(access -> core.test(access.getTargetOwner())
+                && !CORE_QUERIES.contains(access.getName())))).containsExactly("GroupEngine");
     }
 
     /** The exceptions serve the whole host, or outlive their group. */

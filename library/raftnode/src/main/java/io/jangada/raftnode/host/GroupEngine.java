@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.raft.BasicStatus;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.ReadOutcome;
 import io.jangada.raft.Ready;
+import io.jangada.raft.Status;
 import io.jangada.raft.TransferOutcome;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -16,6 +18,8 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.node.Channels;
 import io.jangada.raft.node.Node;
+import io.jangada.raft.node.NodeLimits;
+import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.AskResult;
@@ -27,6 +31,7 @@ import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
+import io.jangada.raftnode.state.CoreView;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
@@ -41,11 +46,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one group. {@link #step} takes each {@link GroupEvent}, and gives it to the parts that it concerns. {@link #handle} carries out what the
+ * Runs one group, and alone drives its core.
+ *
+ * <p>{@link #step} takes each {@link GroupEvent}, and gives it to the parts that it concerns. {@link #handle} carries out what the
  * core hands out, and {@link #perform} what the parts hand out. The parts know neither each other nor the core's queues. Belongs to the node
  * loop.
  */
-final class GroupEngine implements GroupLoop.Engine, RaftTracer {
+final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, CoreView {
     private final OpenHost host;
     private final RunningNode<?> parts;
     private final LogListeners logListeners = new LogListeners();
@@ -54,6 +61,13 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
     GroupEngine(OpenHost host, RunningNode<?> parts) {
         this.host = host;
         this.parts = parts;
+    }
+
+    /** Puts the queues in front of the core, which abstains until recovery lets this member vote. */
+    Node newNode() {
+        parts.core.step(new LocalEvent.Abstain(true));
+        return new Node(parts.core, parts.loop::queueCoreRun, NodeLimits.DEFAULT,
+                host.suspendableClock, this);
     }
 
     @Override
@@ -67,10 +81,23 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
             case GroupEvent.Call call -> call(call);
             case GroupEvent.FromPeers news -> fromPeers(news);
             case GroupEvent.SnapshotEvent news -> parts.snapshots.step(news);
-            case GroupEvent.CoreInput input -> parts.loop.post(input);
+            case GroupEvent.CoreInput input -> enqueue(input);
             case GroupEvent.Start() -> start();
             case GroupEvent.Stop stop -> stop(stop.failure());
         }
+    }
+
+    @Override
+    public boolean enqueue(GroupEvent.CoreInput input) {
+        switch (input) {
+            case GroupEvent.Propose one when one.waitsForFlush() -> parts.node.enqueue(one);
+            case GroupEvent.Propose one -> parts.node.propose(one);
+            case GroupEvent.FlushProposals() -> parts.node.flush();
+            case GroupEvent.Received(Message message) -> {
+                return parts.node.step(message);
+            }
+        }
+        return true;
     }
 
     /**
@@ -115,23 +142,24 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
 
     void perform(GroupEffect effect) {
         switch (effect) {
-            case GroupEffect.StepCore(LocalEvent event) -> node().step(event);
+            case GroupEffect.StepCore(LocalEvent event) -> parts.node.step(event);
             case GroupEffect.Respond(Message response) -> parts.outbox.respond(response);
             case GroupEffect.ReadIndex(Bytes context) -> readIndex(context);
             case GroupEffect.Schedule(var event, long nanos) -> parts.loop.schedule(event, nanos);
-            case GroupEffect.TickCore() -> node().tick();
+            case GroupEffect.TickCore() -> parts.node.tick();
             case GroupEffect.CountSleptTick() -> parts.core.tick();
-            case GroupEffect.StepMessage(Message message) -> node().step(message);
+            case GroupEffect.StepMessage(Message message) -> parts.node.step(message);
             case GroupEffect.TransferLeader(long to, var result) -> transferLeader(to, result);
-            case GroupEffect.ProposeEmpty() -> node().propose(Bytes.EMPTY, ignored -> {});
+            case GroupEffect.ProposeEmpty() -> parts.node.propose(Bytes.EMPTY, ignored -> {});
             case GroupEffect.ProposeChange(ConfChange change, var result) -> {
                 parts.proposals.propose(change, result);
                 postAfter(result, new GroupEvent.ChangeEnded());
             }
             case GroupEffect.AdvanceMembership() -> {
-                var unusedEnd = node().fullStatus().thenAccept(parts.membership::check);
+                var unusedEnd = parts.node.fullStatus().thenAccept(parts.membership::check);
             }
-            case GroupEffect.AfterCore(GroupEvent event) -> postAfter(node().fullStatus(), event);
+            case GroupEffect.AfterCore(GroupEvent event) ->
+                postAfter(parts.node.fullStatus(), event);
 
             case GroupEffect.MakeStateDurable() -> {
                 if (parts.snapshots.makeDurable()) {
@@ -173,10 +201,10 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
                 parts.group.observers().tell(one -> one.diskSlow(fsync));
             case GroupEvent.SpaceWanted(long index) -> parts.log.compaction().force(index);
             case GroupEvent.LogUnreadable() -> parts.log.rescue();
-            case GroupEvent.TurnBegan() -> node().entriesLoaded();
+            case GroupEvent.TurnBegan() -> parts.node.entriesLoaded();
             case GroupEvent.PageRead(var page) -> {
                 parts.storage.pages().loaded(page);
-                node().entriesLoaded();
+                parts.node.entriesLoaded();
             }
             case GroupEvent.PageFailed(long from, var why) -> parts.log.pages().failed(from, why);
         }
@@ -226,7 +254,7 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
             case GroupEvent.TakeSnapshot take -> parts.snapshots.requested(take);
             case GroupEvent.CompareMembers compare -> parts.comparisons.requested(compare);
             case GroupEvent.AskCoreStatus(var result) -> {
-                var unusedEnd = node().fullStatus().handle((status, stopped) -> stopped == null
+                var unusedEnd = parts.node.fullStatus().handle((status, stopped) -> stopped == null
                         ? result.complete(status)
                         : result.completeExceptionally(stopped));
             }
@@ -235,7 +263,7 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
 
     private void fromPeers(GroupEvent.FromPeers news) {
         switch (news) {
-            case GroupEvent.Unreachable(long peer) -> node().reportUnreachable(peer);
+            case GroupEvent.Unreachable(long peer) -> parts.node.reportUnreachable(peer);
             case GroupEvent.PeerGone(long peer) -> gone(peer);
             case GroupEvent.PeerChanged() -> {
                 // The group is awake now, and its next tick looks at the peer.
@@ -286,6 +314,7 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
         parts.recovery.votingRight().checkAnswers();
         host.groupBegins();
         parts.loop.start();
+        parts.node.start();
         parts.all.forEach(GroupPart::start);
     }
 
@@ -311,6 +340,11 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
     @Override
     public void failed(Throwable failure) {
         parts.failureLog().log(failure);
+    }
+
+    @Override
+    public void stopCore() {
+        parts.node.stop();
     }
 
     private void stop(@Nullable Throwable failure) {
@@ -344,15 +378,16 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
         long index = committed.id().index();
         ConfChange plain = ConfChangeEntries.plain(committed.change());
         parts.recovery.beforeChange(plain);
-        var unusedEnd = node().applyConfChange(committed.change()).whenComplete((next, failure) -> {
-            if (failure == null) {
-                membershipChanged(index, next, plain.context(), parts.peers.isNews(index));
-                parts.recovery.votingRight().checkAnswers();
-                parts.applier.inForce(committed, next);
-            } else {
-                parts.loop.fail(failure);
-            }
-        });
+        var unusedEnd = parts.node.applyConfChange(committed.change())
+                .whenComplete((next, failure) -> {
+                    if (failure == null) {
+                        membershipChanged(index, next, plain.context(), parts.peers.isNews(index));
+                        parts.recovery.votingRight().checkAnswers();
+                        parts.applier.inForce(committed, next);
+                    } else {
+                        parts.loop.fail(failure);
+                    }
+                });
     }
 
     private void membershipChanged(long index, ConfState next, Bytes addresses, boolean isNews) {
@@ -378,11 +413,11 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
             return;
         }
         parts.proposals.lost().gone(peer);
-        node().reportGone(peer, NextLeader.electionOrder(group.id(), group.health()));
+        parts.node.reportGone(peer, NextLeader.electionOrder(group.id(), group.health()));
     }
 
     private void readIndex(Bytes context) {
-        node().readIndex(context, outcome -> {
+        parts.node.readIndex(context, outcome -> {
             if (outcome instanceof ReadOutcome.Dropped dropped) {
                 parts.reads.dropped(context, dropped.reason());
             }
@@ -390,7 +425,7 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
     }
 
     private void transferLeader(long to, CompletableFuture<TransferResult> result) {
-        node().transferLeader(to, outcome -> {
+        parts.node.transferLeader(to, outcome -> {
             if (outcome instanceof TransferOutcome.Dropped(DropReason reason, long leader)) {
                 result.complete(new TransferResult.Refused(reason, leader));
             }
@@ -424,7 +459,23 @@ final class GroupEngine implements GroupLoop.Engine, RaftTracer {
         parts.group.overloaded();
     }
 
-    private Node node() {
-        return parts.loop.node();
+    @Override
+    public BasicStatus basicStatus() {
+        return parts.core.basicStatus();
+    }
+
+    @Override
+    public Status status() {
+        return parts.core.status();
+    }
+
+    @Override
+    public long term() {
+        return parts.core.term();
+    }
+
+    @Override
+    public long leader() {
+        return parts.core.leader();
     }
 }

@@ -1,15 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import io.jangada.raft.BasicStatus;
-import io.jangada.raft.LocalEvent;
-import io.jangada.raft.RawNode;
-import io.jangada.raft.model.Message;
-import io.jangada.raft.node.Channels;
-import io.jangada.raft.node.Node;
-import io.jangada.raft.node.NodeLimits;
-import io.jangada.raft.node.ReadyHandler;
-import io.jangada.raft.node.SuspendableClock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.FailureGuard;
 import io.jangada.raftnode.loops.TickQueue;
@@ -23,8 +14,14 @@ import io.jangada.raftnode.state.Inbox;
  */
 public final class GroupLoop implements Inbox {
     /** Runs the group. */
-    public interface Engine extends ReadyHandler {
+    public interface Engine {
         void step(GroupEvent event);
+
+        /** Puts {@code input} into the core's queue, and returns as {@link Inbox#post} does. Any thread. */
+        boolean enqueue(GroupEvent.CoreInput input);
+
+        /** Lets the core's next run refuse all that waits in its queues. */
+        void stopCore();
 
         /** Whether no part of the group waits for a tick. */
         boolean isIdle();
@@ -37,36 +34,23 @@ public final class GroupLoop implements Inbox {
     private final EventLoop nodeLoop;
     private final TickQueue ticks;
     private final Engine engine;
-    private final Node node;
     private final FailureGuard guard;
     private long nextTickNanos;
 
-    /** The core abstains until recovery lets this member vote. */
-    public GroupLoop(Group group, RawNode core, EventLoop nodeLoop, SuspendableClock clock,
-            TickQueue ticks, Engine engine) {
+    public GroupLoop(Group group, EventLoop nodeLoop, TickQueue ticks, Engine engine) {
         this.group = group;
         this.nodeLoop = nodeLoop;
         this.ticks = ticks;
         this.engine = engine;
         guard = new FailureGuard(group::isStopped, this::fail);
-        core.step(new LocalEvent.Abstain(true));
-        node = new Node(core, this::queueCoreRun, NodeLimits.DEFAULT, clock, engine);
     }
 
     @Override
     public boolean post(GroupEvent event) {
-        // Each write passes here, and a switch over types would cost it more.
-        if (event instanceof GroupEvent.Propose proposal) {
-            if (proposal.waitsForFlush()) {
-                node.enqueue(proposal);
-            } else {
-                node.propose(proposal);
-            }
-        } else if (event instanceof GroupEvent.Received(Message message)) {
-            return node.step(message);
-        } else if (event instanceof GroupEvent.FlushProposals) {
-            node.flush();
-        } else if (event instanceof GroupEvent.Stop stop) {
+        if (event instanceof GroupEvent.CoreInput input) {
+            return engine.enqueue(input);
+        }
+        if (event instanceof GroupEvent.Stop stop) {
             stop(stop);
         } else if (event instanceof GroupEvent.Quiet) {
             nodeLoop.execute(() -> handle(event));
@@ -98,8 +82,8 @@ public final class GroupLoop implements Inbox {
         }
     }
 
-    /* The core also runs after the stop, to refuse what waits in its queues. */
-    private void queueCoreRun(Runnable run) {
+    /** Lets the core take what waits in its queues, even after the stop. Any thread. */
+    void queueCoreRun(Runnable run) {
         nodeLoop.executeInPlace(() -> {
             wake();
             guard.run(run);
@@ -110,10 +94,9 @@ public final class GroupLoop implements Inbox {
         nodeLoop.schedule(() -> handle(event), delayNanos);
     }
 
-    /** Begins to tick, and lets the core hand out what a restart has left. */
+    /** Begins to tick. */
     void start() {
         tickAfter(tickNanos(), group.nanos());
-        node.start();
     }
 
     /** Makes the current tick the last one until an event wakes the group. */
@@ -157,23 +140,8 @@ public final class GroupLoop implements Inbox {
             engine.failed(stop.failure());
         }
         nodeLoop.execute(() -> {
-            node.stop();
+            engine.stopCore();
             nodeLoop.execute(() -> engine.step(stop));
         });
-    }
-
-    /** The core with its queues, for the engine alone. */
-    Node node() {
-        return node;
-    }
-
-    /** The core's status after its last run. Any thread. */
-    BasicStatus coreStatus() {
-        return node.status();
-    }
-
-    /** Any thread. */
-    Channels channels() {
-        return node.channels();
     }
 }

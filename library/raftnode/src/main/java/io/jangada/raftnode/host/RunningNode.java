@@ -8,6 +8,7 @@ import io.jangada.raft.RawNode;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
+import io.jangada.raft.node.Node;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupDetails;
@@ -82,6 +83,7 @@ public final class RunningNode<R> {
     final GroupPeers peers;
     final GroupStorage storage;
     final RawNode core;
+    final Node node;
     final Group group;
     final GroupLoop loop;
     final ApplyLoop applyLoop;
@@ -147,9 +149,10 @@ public final class RunningNode<R> {
         Acknowledgements acknowledgements = new Acknowledgements();
         var health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> acknowledgements.isIntact(peer, host.ledger.lastReport(peer, id)));
-        group = new Group(config, core, applied, health, host.settings.standIn(machine), host.clock,
-                host.bursts, effects);
-        loop = new GroupLoop(group, core, host.nodeLoop, host.suspendableClock, host.ticks, engine);
+        group = new Group(config, memberId, engine, applied, health, host.settings.standIn(machine),
+                host.clock, host.bursts, effects);
+        loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
+        node = engine.newNode();
         applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail);
         sleep = new Sleep(group, effects, host.heartbeats);
 
@@ -161,7 +164,7 @@ public final class RunningNode<R> {
         var start = new VotingRight.Start(config, memberId, end, recovered.lastChange(),
                 random.nextLong());
         recovery = host.recovery.newGroup(group, loop, loop::handle, effects, storage, start,
-                acknowledgements, loop::coreStatus);
+                acknowledgements, node::status);
         reads = new Reads(group, loop, effects, applyLoop, storage, applier, host.suspendableClock,
                 random.nextLong());
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
@@ -208,7 +211,7 @@ public final class RunningNode<R> {
     }
 
     void maybeFence() {
-        recovery.fence().verdict(loop.coreStatus().last()).ifPresent(loop::fail);
+        recovery.fence().verdict(node.status().last()).ifPresent(loop::fail);
     }
 
     /** Whether the {@link Fence} has stopped the group. */
@@ -253,7 +256,7 @@ public final class RunningNode<R> {
     }
 
     public RaftStatus status() {
-        BasicStatus basic = loop.coreStatus();
+        BasicStatus basic = node.status();
         GroupStatus own = group.status(); // A core that has stopped keeps its last role.
         SoftState soft = basic.softState();
         return new RaftStatus(group.memberId(), own.isStopped() ? own.leader() : soft.leader(),
@@ -264,7 +267,7 @@ public final class RunningNode<R> {
 
     /** The group's internal state, even if it has stopped. */
     public CompletableFuture<Inside> inside() {
-        return call(result -> new GroupEvent.Inspect(loop.channels(), result));
+        return call(result -> new GroupEvent.Inspect(node.channels(), result));
     }
 
     public CompletableFuture<Void> stop() {

@@ -2,30 +2,16 @@
 package io.jangada.raftnode.state;
 
 import io.jangada.raft.BasicStatus;
-import io.jangada.raft.RawNode;
 import io.jangada.raft.Status;
 
 /** Lets the parts of a group read the core. They change it only through a {@link GroupEffect}. Belongs to the node loop. */
-public final class CoreView {
-    private final RawNode core;
+public interface CoreView {
+    BasicStatus basicStatus();
 
-    CoreView(RawNode core) {
-        this.core = core;
-    }
+    /** On a leader, this copies the progress of all members. */
+    Status status();
 
-    public long term() {
-        return core.term();
-    }
+    long term();
 
-    public long leader() {
-        return core.leader();
-    }
-
-    public BasicStatus basicStatus() {
-        return core.basicStatus();
-    }
-
-    public Status status() {
-        return core.status();
-    }
+    long leader();
 }

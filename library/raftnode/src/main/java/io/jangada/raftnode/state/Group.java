@@ -3,7 +3,6 @@ package io.jangada.raftnode.state;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
-import io.jangada.raft.RawNode;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.model.ConfState;
@@ -80,7 +79,8 @@ public final class Group {
     private volatile boolean isThrottled;
 
     /** A follower that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
-    public Group(GroupConfig config, RawNode raw, AppliedState applied, PeerHealth health,
+    public Group(GroupConfig config, long memberId, CoreView core, AppliedState applied,
+            PeerHealth health,
             UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
             Consumer<GroupEffect> out) {
         this.config = config;
@@ -88,10 +88,10 @@ public final class Group {
         this.clock = clock;
         this.out = out;
         this.levels = levels;
-        core = new CoreView(raw);
+        this.core = core;
+        this.memberId = memberId;
         skipped = new SkippedEntries(config.skippedEntries(), standIn, applied.index());
         membership = AppliedMembership.of(applied.index(), applied.confState());
-        memberId = core.basicStatus().id();
         term = core.term();
         disks = new FullDisks(memberId, health);
         apply = new ApplyHealth(config.tick());

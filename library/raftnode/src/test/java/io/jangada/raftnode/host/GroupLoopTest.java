@@ -3,10 +3,7 @@ package io.jangada.raftnode.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.Ready;
-import io.jangada.raft.model.Message;
 import io.jangada.raftnode.RaftObserver;
-import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.TestGroup;
@@ -21,8 +18,7 @@ import org.junit.jupiter.api.Test;
 class GroupLoopTest {
     private final TestGroup member = new TestGroup();
     private final Recorder engine = new Recorder();
-    private final GroupLoop loop = new GroupLoop(member.group, member.core, member.nodeLoop,
-            new GroupClock(member.loops.clock()),
+    private final GroupLoop loop = new GroupLoop(member.group, member.nodeLoop,
             new TickQueue(member.nodeLoop, member.loops.clock(), 0), engine);
 
     @Test
@@ -36,11 +32,11 @@ class GroupLoopTest {
     }
 
     @Test
-    void messageForTheCoreWakesTheGroup() {
+    void runOfTheCoreWakesTheGroup() {
         loop.sleep();
-        post(new GroupEvent.Received(new Message.Heartbeat(2, 1, 1, 0, 0)));
+        loop.queueCoreRun(() -> {});
+        member.loops.runFor(Duration.ofSeconds(1));
 
-        assertThat(member.core.leader()).isEqualTo(2);
         assertThat(engine.events).containsOnly(new GroupEvent.Tick());
     }
 
@@ -114,7 +110,12 @@ class GroupLoopTest {
         }
 
         @Override
-        public void handle(Ready ready) {}
+        public boolean enqueue(GroupEvent.CoreInput input) {
+            return true;
+        }
+
+        @Override
+        public void stopCore() {}
 
         @Override
         public boolean isIdle() {

@@ -3,8 +3,10 @@ package io.jangada.raftnode.state;
 
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
+import io.jangada.raft.BasicStatus;
 import io.jangada.raft.RaftConfig;
 import io.jangada.raft.RawNode;
+import io.jangada.raft.Status;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.storage.MemoryStorage;
@@ -28,13 +30,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Member 1 of three, as a part sees it. It has no threads, and only collects the effects. */
-public final class TestGroup {
+public final class TestGroup implements CoreView {
     public final VirtualEventLoops loops = new VirtualEventLoops();
     public final EventLoop nodeLoop = loops.loop("node", thrown -> {
         throw new AssertionError(thrown);
     });
     public final List<GroupEffect> effects = new ArrayList<>();
-    public final RawNode core;
+    private final RawNode core;
     public final Heartbeats heartbeats;
     public final Group group;
 
@@ -51,8 +53,28 @@ public final class TestGroup {
                 (peer, id) -> {});
         group = new Group(
                 GroupConfig.builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build(),
-                core, new AppliedState(new EntryId(1, 1), voters),
+                1, this, new AppliedState(new EntryId(1, 1), voters),
                 new PeerHealth(1, peers, heartbeats, peer -> true), entry -> entry, loops.clock(),
                 (level, event, id) -> Level.TRACE, effects::add);
+    }
+
+    @Override
+    public BasicStatus basicStatus() {
+        return core.basicStatus();
+    }
+
+    @Override
+    public Status status() {
+        return core.status();
+    }
+
+    @Override
+    public long term() {
+        return core.term();
+    }
+
+    @Override
+    public long leader() {
+        return core.leader();
     }
 }
