@@ -65,7 +65,7 @@ public final class ClientOptions {
     private Discovery discovery = new Discovery();
 
     @Mixin
-    private ClientTls tls = new ClientTls();
+    private TlsFlags tls = new TlsFlags();
 
     /** Flags that picocli will set. */
     public ClientOptions() {}
@@ -133,7 +133,7 @@ public final class ClientOptions {
     }
 
     ClientTls tls() {
-        return tls;
+        return tls.settings();
     }
 
     Duration commandTimeout() {
@@ -149,7 +149,7 @@ public final class ClientOptions {
     List<URI> plainAddresses() {
         boolean isPlain = user.isEmpty() && password.isEmpty() && token.isEmpty() && !debug
                 && !discovery.isAsked() && requestBytesMax == 0 && responseBytesMax == 0;
-        List<URI> addresses = endpoints().stream().flatMap(one -> tls.plainAddress(one).stream())
+        List<URI> addresses = endpoints().stream().flatMap(one -> tls().plainAddress(one).stream())
                 .toList();
         return isPlain && addresses.size() == endpoints().size() ? addresses : List.of();
     }
@@ -158,13 +158,13 @@ public final class ClientOptions {
         try {
             return new EtcdClient(
                     discovery.endpoints(endpoints()),
-                    new Connecting(tls, commandTimeout.toMillis(),
+                    new Connecting(tls(), commandTimeout.toMillis(),
                             (dialTimeout.isZero() ? commandTimeout : dialTimeout).toMillis(),
                             Math.max(1, keepaliveTime.toMillis()),
                             Math.max(1, keepaliveTimeout.toMillis()),
                             MessageSizes.of(requestBytesMax, responseBytesMax)),
                     token.isEmpty()
-                            ? Credentials.of(user, password)
+                            ? Passwords.credentials(user, password)
                             : new Credentials("", "", token));
         } catch (IllegalArgumentException refused) {
             throw CommandFailure.badArguments(String.valueOf(refused.getMessage()));

@@ -22,52 +22,42 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /**
- * The TLS settings of client commands, from etcdctl's options. Endpoints with {@code https://} or {@code unixs://} use TLS, and those with
- * {@code http://} do not. Endpoints with {@code unix://} or without a scheme use TLS if one of the options requires it.
+ * The TLS settings of a client. Thread-safe. Endpoints with {@code https://} or {@code unixs://} use TLS, and those with
+ * {@code http://} do not. Endpoints with {@code unix://} or without a scheme use TLS if one of the settings requires it.
  */
 public final class ClientTls {
     /** As in gRPC, the slashes before the path of a Unix socket are optional. */
     private static final Pattern ENDPOINT = Pattern.compile("(https?(?=://)|unixs?):(?://)?(.*)");
 
-    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "The authorities of the members' certificates, PEM (default: those that the operating system trusts).")
-    private String authority = "";
-
-    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "The client's certificate, PEM.")
-    private String certificate = "";
-
-    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "Its private key, PEM.")
-    private String key = "";
-
-    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Accept every certificate: for tests only.")
-    private boolean takesEveryone;
-
-    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use no TLS unless an endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
-    private boolean plainByDefault = true;
+    private final String authority;
+    private final String certificate;
+    private final String key;
+    private final boolean takesEveryone;
+    private final boolean plainByDefault;
 
     /** Made for the first connection with TLS, and shared by all. Guarded by this object's lock. */
     private @Nullable SslContext context;
 
-    /** Settings from the command's options. */
-    public ClientTls() {}
+    /** The settings without any flag. */
+    ClientTls() {
+        this("", "", "", /* takesEveryone= */ false, /* plainByDefault= */ true);
+    }
 
-    /** Settings from these files; an empty text stands for no file. */
-    ClientTls(String authority, String certificate, String key, boolean plainByDefault) {
+    /**
+     * Settings from these PEM files; an empty text stands for no file.
+     *
+     * @param takesEveryone whether to accept every certificate
+     * @param plainByDefault whether to use no TLS unless an endpoint or a file asks for it
+     */
+    public ClientTls(String authority, String certificate, String key, boolean takesEveryone,
+            boolean plainByDefault) {
         this.authority = authority;
         this.certificate = certificate;
         this.key = key;
+        this.takesEveryone = takesEveryone;
         this.plainByDefault = plainByDefault;
-    }
-
-    /** Takes the flags from {@code plain}. */
-    void take(PlainArguments plain) {
-        authority = plain.text("--cacert", authority);
-        certificate = plain.text("--cert", certificate);
-        key = plain.text("--key", key);
-        takesEveryone = plain.isOn("--insecure-skip-tls-verify");
-        plainByDefault = plain.bool("--insecure-transport", plainByDefault);
     }
 
     /**
@@ -102,7 +92,7 @@ public final class ClientTls {
         return isEncrypted(scheme(endpoint));
     }
 
-    /** Reads the files for a {@link SmallConnection}. */
+    /** Reads the files for a connection without gRPC and Netty. */
     SSLContext smallContext() throws IOException {
         requirePair();
         return ClientContext.forJdk(authority, certificate, key, takesEveryone);

@@ -31,13 +31,13 @@ public final class Destination {
      * @throws CommandFailure if a TLS file is invalid
      */
     public EtcdClient connect(EtcdClient source, String endpoint) {
-        return connect(source, List.of(endpoint), Credentials.of(user, password));
+        return connect(source, List.of(endpoint), Passwords.credentials(user, password));
     }
 
     private EtcdClient connect(EtcdClient source, List<String> endpoints, Credentials credentials) {
         try {
-            return source.of(endpoints, new ClientTls(authority, certificate, key, plainByDefault),
-                    credentials);
+            return source.of(endpoints, new ClientTls(authority, certificate, key,
+                    /* takesEveryone= */ false, plainByDefault), credentials);
         } catch (IllegalArgumentException refused) {
             throw CommandFailure.badArguments(String.valueOf(refused.getMessage()));
         }
@@ -46,6 +46,6 @@ public final class Destination {
     /** A client of a cluster that has the users of {@code source}. Without {@code --dest-user}, it logs in as at the source. */
     public EtcdClient connectToCopy(EtcdClient source, List<String> endpoints) {
         return connect(source, endpoints,
-                user.isEmpty() ? source.credentials() : Credentials.of(user, password));
+                user.isEmpty() ? source.credentials() : Passwords.credentials(user, password));
     }
 }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
+import io.jangada.cli.print.CommandFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -11,6 +12,22 @@ import java.util.Optional;
 /** Reads passwords from the terminal or from standard input. */
 public final class Passwords {
     private Passwords() {}
+
+    /**
+     * The user from {@code --user} and {@code --password}. If {@code --password} is given, {@code --user} is only the name, even with a
+     * colon. A missing password is read from the terminal.
+     */
+    static Credentials credentials(String user, String password) {
+        if (user.isEmpty() || !password.isEmpty()) {
+            return new Credentials(user, password, "");
+        }
+        int colon = user.indexOf(':');
+        if (colon < 0) {
+            return new Credentials(user, ask("Password: ")
+                    .orElseThrow(() -> CommandFailure.badArguments("no password given")), "");
+        }
+        return new Credentials(user.substring(0, colon), user.substring(colon + 1), "");
+    }
 
     /**
      * Asks for a password on the terminal, without showing the input. Without a terminal, reads a line from standard input. Empty at the

@@ -1,0 +1,42 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.client;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** etcdctl's flags for TLS. */
+final class TlsFlags {
+    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "The authorities of the members' certificates, PEM (default: those that the operating system trusts).")
+    private String authority = "";
+
+    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "The client's certificate, PEM.")
+    private String certificate = "";
+
+    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "Its private key, PEM.")
+    private String key = "";
+
+    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Accept every certificate: for tests only.")
+    private boolean takesEveryone;
+
+    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use no TLS unless an endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
+    private boolean plainByDefault = true;
+
+    private @Nullable ClientTls settings;
+
+    /** Takes the flags from {@code plain}. */
+    void take(PlainArguments plain) {
+        authority = plain.text("--cacert", authority);
+        certificate = plain.text("--cert", certificate);
+        key = plain.text("--key", key);
+        takesEveryone = plain.isOn("--insecure-skip-tls-verify");
+        plainByDefault = plain.bool("--insecure-transport", plainByDefault);
+    }
+
+    /** Call this once the flags are set. All clients of a command share the result, so the command reads the files once. */
+    ClientTls settings() {
+        if (settings == null) {
+            settings = new ClientTls(authority, certificate, key, takesEveryone, plainByDefault);
+        }
+        return settings;
+    }
+}
