@@ -41,6 +41,7 @@
     <module>etcd/bbolt</module>
     <module>etcd/mvcc-rocksdb</module>
     <module>etcd/server</module>
+    <module>etcd/remote</module>
     <module>etcd/cli</module>
     <module>etcd/testkit</module>
     <module>verification/checker</module>
@@ -221,6 +222,11 @@
       <dependency>
         <groupId>io.jangada</groupId>
         <artifactId>jangada-testkit-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-remote</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

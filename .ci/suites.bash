@@ -13,10 +13,10 @@ own_files() {
   local cli_tests=etcd/cli/src/test/java/io/jangada/cli
   case $1 in
     tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
-    program) echo etcd/cli docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,troubleshooting}.md ;;
+    program) echo etcd/{cli,remote} docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,troubleshooting}.md ;;
     moves)
-      echo verification/proof "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
-        "$cli_tests"/{internal/migrate,EarlierMoveIT.java}
+      echo verification/proof etcd/remote "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
+        etcd/cli/src/test/java/io/jangada/remote "$cli_tests/EarlierMoveIT.java"
       ;;
     older-upgrades)
       echo config/releases.txt verification/build-release docs/upgrading.md "$server/apply/ApplyRules.java" \
@@ -26,7 +26,7 @@ own_files() {
       ;;
     packages)
       echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/server/{kubeadm,moving,disasters}.md \
-        verification/build-release
+        etcd/remote verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;
     examples) echo examples integrations library/bom pom.xml .ci/examples ;;

@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-remote</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-client</artifactId>
     </dependency>
     <dependency>

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

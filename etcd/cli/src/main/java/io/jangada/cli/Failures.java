@@ -2,9 +2,9 @@
 package io.jangada.cli;
 
 import io.jangada.cli.command.MigrateCommand;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
-import io.jangada.cli.print.ByteText;
+import io.jangada.remote.internal.output.ByteText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

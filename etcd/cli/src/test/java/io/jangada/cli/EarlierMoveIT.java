@@ -3,8 +3,8 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.cli.internal.migrate.OneMember;
 import io.jangada.network.LoggedProcess;
+import io.jangada.remote.internal.migrate.OneMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

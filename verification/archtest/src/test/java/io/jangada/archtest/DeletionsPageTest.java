@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** docs/reference/deletions.md lists each method that deletes stored data, and each class that advises the user to. */
 class DeletionsPageTest {
     private static final Pattern PRODUCT = Pattern.compile(
-            "io.jangada.(wal(?!.disk)|raftnode|network|client|mvcc|server|cli)(\\..*)?");
+            "io.jangada.(wal(?!.disk)|raftnode|network|client|mvcc|server|remote|cli)(\\..*)?");
     /** The calls that delete, truncate or replace, and the helpers that leave the decision to their callers. */
     private static final Pattern DELETES = Pattern.compile(String.join("|",
             "Files\\.(delete|deleteIfExists|move)", "File\\.(delete|deleteOnExit|renameTo)",

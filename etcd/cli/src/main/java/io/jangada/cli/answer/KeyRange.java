@@ -3,8 +3,8 @@ package io.jangada.cli.answer;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Permission;
-import io.jangada.cli.print.ByteText;
-import io.jangada.cli.print.CommandFailure;
+import io.jangada.remote.internal.output.ByteText;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.util.List;
 
 /**

@@ -5,8 +5,8 @@ import com.google.protobuf.Message;
 import io.jangada.api.etcd.LeaseLeasesResponse;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.GoJson;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
+import io.jangada.remote.internal.output.GoText;
 import java.util.Map;
 
 /**

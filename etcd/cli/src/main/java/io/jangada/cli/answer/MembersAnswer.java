@@ -5,9 +5,9 @@ import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.MemberListResponse;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.GoJson;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
 import io.jangada.cli.print.Table;
+import io.jangada.remote.internal.output.GoText;
 import java.util.List;
 
 /**

@@ -3,8 +3,8 @@ package io.jangada.cli.answer;
 
 import io.jangada.api.etcd.AuthRoleListResponse;
 import io.jangada.cli.print.Answer;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
+import io.jangada.remote.internal.output.GoText;
 
 /**
  * The names of all roles.

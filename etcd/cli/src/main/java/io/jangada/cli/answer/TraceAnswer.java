@@ -3,8 +3,8 @@ package io.jangada.cli.answer;
 
 import com.google.gson.JsonElement;
 import io.jangada.cli.print.Answer;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.Lines;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.trace.Trace;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
 import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.config.Bootstrap;
 import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.SrvRecords;

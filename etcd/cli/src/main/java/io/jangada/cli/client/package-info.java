@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The clients of commands: etcdctl's global flags, TLS, users and connections. One thread owns everything. */
+/** Makes a command's client from etcdctl's global flags. Also has sessions, and the small client of probes. One thread owns everything. */
 @NullMarked
 package io.jangada.cli.client;
 

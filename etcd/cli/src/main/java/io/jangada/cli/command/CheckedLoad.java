@@ -8,9 +8,9 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
-import io.jangada.cli.client.EtcdClient;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -5,7 +5,7 @@ import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.doctor.ClusterChecks;
 import io.jangada.cli.doctor.Findings;
 import io.jangada.cli.doctor.Survey;
-import io.jangada.cli.print.CommandFailure;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -3,11 +3,11 @@ package io.jangada.cli.command;
 
 import io.jangada.cli.answer.HealthAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.cli.client.EtcdClient;
 import io.jangada.cli.client.PlainArguments;
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

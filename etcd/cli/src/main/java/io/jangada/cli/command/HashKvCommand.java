@@ -2,9 +2,9 @@
 package io.jangada.cli.command;
 
 import io.jangada.cli.answer.FileHashAnswer;
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
+import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.server.SnapshotHash;
 import java.io.IOException;
 import java.nio.file.Path;

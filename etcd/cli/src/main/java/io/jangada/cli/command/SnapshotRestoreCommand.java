@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.server.Restoration;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;

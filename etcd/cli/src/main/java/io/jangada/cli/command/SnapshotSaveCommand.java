@@ -5,7 +5,7 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.SnapshotRequest;
 import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.cli.print.CommandFailure;
+import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ConfigException;

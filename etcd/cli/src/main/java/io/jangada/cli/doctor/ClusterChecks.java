@@ -5,7 +5,7 @@ import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.cli.doctor.Survey.Silent;
-import io.jangada.cli.print.GoText;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.health.Check;
 import io.jangada.server.internal.health.LagFacts;

@@ -4,7 +4,7 @@ package io.jangada.cli.doctor;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.cli.client.EtcdClient;
+import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.server.internal.health.Report;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.print;
 
+import io.jangada.remote.internal.output.CommandFailure;
+
 /** The values of {@code --write-out}. */
 public enum Format {
     /** For people and shells; the default. */

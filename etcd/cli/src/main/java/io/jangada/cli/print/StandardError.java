@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.print;
 
+import io.jangada.remote.internal.output.TerminalText;
+
 /** The program's errors and warnings. They often repeat what a server or a file has said. Thread-safe. */
 public final class StandardError {
     private StandardError() {}

@@ -1,18 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
+import io.jangada.remote.internal.client.Connecting;
+import io.jangada.remote.internal.client.Credentials;
+import io.jangada.remote.internal.client.EtcdClient;
 import java.util.List;
 
 /** Clients for the tests of other packages. */
 public final class TestClients {
     private TestClients() {}
 
-    /** A client that logs in with a password, without TLS. */
-    public static EtcdClient asRoot(int port) {
-        return as("root", "127.0.0.1:" + port);
-    }
-
-    /** The same for any user with the password "secret". */
+    /** A client that logs in with the password "secret", without TLS. */
     public static EtcdClient as(String user, String endpoint) {
         return new EtcdClient(List.of(endpoint), Connecting.plain(60_000),
                 new Credentials(user, "secret", ""));

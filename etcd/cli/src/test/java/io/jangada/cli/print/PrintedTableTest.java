@@ -30,4 +30,13 @@ class PrintedTableTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("1 cells under 2 headings");
     }
+
+    @Test
+    void aTableMakesRoomForTheEscapes() {
+        var lines = new Lines(false);
+
+        new Table(List.of("a"), List.of(List.of("x\ny"))).printTo(lines);
+
+        assertThat(lines).hasToString("┌──────┐\n│  A   │\n├──────┤\n│ x\\ny │\n└──────┘\n");
+    }
 }

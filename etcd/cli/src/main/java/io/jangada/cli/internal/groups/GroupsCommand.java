@@ -1,13 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.groups;
 
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.client.AdminClient;
 import io.jangada.client.GroupSurvey;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

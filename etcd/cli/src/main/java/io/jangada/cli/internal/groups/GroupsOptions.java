@@ -2,8 +2,6 @@
 package io.jangada.cli.internal.groups;
 
 import io.jangada.cli.client.GoDurationConverter;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
 import io.jangada.client.AdminClient;
 import io.jangada.client.AdminException;
 import io.jangada.client.RaftClient;
@@ -11,6 +9,8 @@ import io.jangada.network.HostPort;
 import io.jangada.network.tls.KeyFiles;
 import io.jangada.network.tls.TlsClient;
 import io.jangada.raftnode.Member;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

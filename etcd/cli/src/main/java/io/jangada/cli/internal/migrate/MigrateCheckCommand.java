@@ -2,7 +2,8 @@
 package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.GoDurationConverter;
-import io.jangada.cli.print.CommandFailure;
+import io.jangada.remote.internal.migrate.Check;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

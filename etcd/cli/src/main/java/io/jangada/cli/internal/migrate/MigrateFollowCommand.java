@@ -2,6 +2,7 @@
 package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.GoDurationConverter;
+import io.jangada.remote.internal.migrate.Follow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -28,7 +29,7 @@ public final class MigrateFollowCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         MoveOptions.requirePositive("--hash-interval", hashInterval);
         return options.run(move -> {
-            move.histories().trust(trustedRevision);
+            move.trust(trustedRevision);
             new Follow(move, hashInterval, mayBeUnguarded).run();
         });
     }

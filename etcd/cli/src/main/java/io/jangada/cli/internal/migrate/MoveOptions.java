@@ -3,9 +3,10 @@ package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.Destination;
-import io.jangada.cli.client.EtcdClient;
-import io.jangada.cli.print.CommandFailure;
-import io.jangada.cli.print.GoText;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.migrate.Move;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +42,7 @@ final class MoveOptions {
         }
         return source.run((from, ignored) -> {
             try (EtcdClient to = target.connectToCopy(from, members)) {
-                Move move = Move.of(new Side("source", from, System::nanoTime),
-                        new Side("target", to, System::nanoTime), tempDir,
-                        new Progress(System.out::println));
+                Move move = Move.of(from, to, tempDir, System.out::println);
                 move.run(() -> work.accept(move));
             }
         });

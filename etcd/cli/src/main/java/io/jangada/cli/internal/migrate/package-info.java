@@ -1,10 +1,5 @@
-/**
- * {@code jangada migrate check}, {@code follow} and {@code switch}: they move a running cluster, the source, to another one, the target
- * (ADR 27). One of the two may be etcd. The commands keep no state of their own, so they may be killed at any moment.
- *
- * <p>Unless a class says otherwise, it belongs to the command's thread, and blocks it. A {@code StatusRuntimeException} is worth another
- * try; a {@code CommandFailure} needs the operator.
- */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The flags of {@code jangada migrate check}, {@code follow} and {@code switch}. The module {@code remote} does the work. */
 @NullMarked
 package io.jangada.cli.internal.migrate;
 

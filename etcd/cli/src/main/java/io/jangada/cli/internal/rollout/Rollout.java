@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.rollout;
 
-import io.jangada.cli.print.CommandFailure;
 import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.rollout;
 
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.cli.print.CommandFailure;
+import io.jangada.remote.internal.output.CommandFailure;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,104 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import io.jangada.api.etcd.AlarmMember;
+import io.jangada.api.etcd.AlarmRequest.AlarmAction;
+import io.jangada.api.internal.StandbyChange;
+import io.jangada.api.internal.StandbyRecord;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.server.apply.internal.Fences;
+import java.util.List;
+
+/**
+ * The steps that open and close the clusters for writes. Each may be repeated, and none deletes a key.
+ *
+ * <p>One entry in the log of a Jangada cluster, the arbiter, decides a switch. If the target is Jangada, that entry opens it. Otherwise it
+ * makes the source a standby. The entry counts only if it names the arbiter's latest attempt. Each attempt has its own fence at the source.
+ * So after a {@linkplain #claim claim}, no earlier attempt can succeed any more, and its fence may go.
+ */
+record Access(Move move) {
+    /** Begins an attempt to switch, ends all earlier ones, and removes their fences. Returns its number. */
+    long claim() {
+        List<AlarmMember> fences = Standing.of(move.source()).fences().stream()
+                .filter(fence -> Fences.leadsTo(move.target().clusterId(), fence)).toList();
+        StandbyRecord record = arbiter().change(StandbyChange.newBuilder().setClaim(true))
+                .getRecord();
+        if (record.getSource() != (move.target().isJangada() ? move.source().clusterId() : 0)) {
+            throw Calls.notYet("another switch has just been decided");
+        }
+        unfence(move.source(), fences);
+        return record.getAttempt();
+    }
+
+    /** Decides the switch. If this fails, the outcome is unknown until a {@linkplain #claim claim}. */
+    void decide(long attempt) {
+        arbiter().change(move.target().isJangada()
+                ? StandbyChange.newBuilder().setSource(move.source().clusterId()).setOpen(attempt)
+                : StandbyChange.newBuilder().setSource(move.target().clusterId())
+                        .setClose(attempt));
+    }
+
+    private Side arbiter() {
+        return move.target().isJangada() ? move.target() : move.source();
+    }
+
+    /** Gives up a switch that is not decided. */
+    void openSource(Look look) {
+        if (look.target().follows() || (look.source().isFenced() && !look.target().isJangada())) {
+            claim();
+        } else if (look.source().isFenced()) { // The target was emptied, so the source may have been closed for long.
+            open(move.source(), look.source());
+        }
+    }
+
+    /** Closes the source, and opens the target. An etcd source keeps its fence. A Jangada source becomes a standby, which needs none. */
+    void finish(Look look) {
+        requireFilled(look.target());
+        Side source = move.source();
+        List<AlarmMember> fences = look.source().fences();
+        long attempt = look.source().record().getAttempt();
+        if (fences.isEmpty()) {
+            fences = List.of(Fences.of(look.target().id(), attempt));
+            source.alarm(AlarmAction.ACTIVATE, fences.getFirst());
+        }
+        if (source.isJangada() && !look.source().follows()) {
+            source.change(
+                    StandbyChange.newBuilder().setSource(look.target().id()).setClose(attempt));
+        }
+        if (look.state() == State.DECIDED && !look.target().isJangada()
+                && !look.target().follows()) {
+            EtcdGuard.restoreWrites(move.target(), move.sourceUsers().all());
+        }
+        open(move.target(), look.target());
+        if (source.isJangada()) {
+            unfence(source, fences);
+        }
+    }
+
+    /** Undoes all that a move has done to {@code side}, without asking the other cluster. Each lease gets its full time. */
+    void open(Side side, Standing standing) {
+        requireFilled(standing);
+        if (!side.isJangada() && standing.isFenced() && !Renewals.revive(side)) {
+            move.progress().say("some leases of the " + side.name() + " have run out, and end now");
+        }
+        unfence(side, standing.fences());
+        if (!side.isJangada()) {
+            EtcdGuard.lift(side);
+            Renewals.renewAll(side);
+        } else if (standing.follows()) {
+            side.change(StandbyChange.newBuilder().setSource(standing.record().getSource())
+                    .setOpen(standing.record().getAttempt()));
+        }
+    }
+
+    private static void requireFilled(Standing standing) {
+        if (standing.isFilling()) {
+            throw CommandFailure.error(
+                    "a snapshot is filling the target, so it has only a part of the data: go on with the source, or with a backup");
+        }
+    }
+
+    static void unfence(Side side, List<AlarmMember> fences) {
+        fences.forEach(fence -> side.alarm(AlarmAction.DEACTIVATE, fence));
+    }
+}

@@ -1,0 +1,31 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+/** What a command does in a {@link State}. */
+enum Action {
+    /** Ends with the advice. */
+    REFUSE("refuses"),
+    /** Prints the advice, and looks again. */
+    WAIT("waits"),
+    /** Fills the target, and keeps it current. */
+    FOLLOW("follows"),
+    /** Makes an {@link Attempt}. */
+    SWITCH("switches"),
+    /** Closes the source and opens the target, as far as that is not done. */
+    FINISH("finishes"),
+    /** Refuses, unless the operator accepts that the clusters differ. */
+    FINISH_IF_FORCED("needs `--force`"),
+    /** Gives a switch up. */
+    OPEN_SOURCE("opens the source"),
+    /** Leaves the source as it is. */
+    OPEN_TARGET("opens the target"),
+    /** Only reports. */
+    NOTHING("is done");
+
+    /** For the manual. */
+    final String words;
+
+    Action(String words) {
+        this.words = words;
+    }
+}

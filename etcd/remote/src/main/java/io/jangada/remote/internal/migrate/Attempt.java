@@ -1,0 +1,206 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.AlarmMember;
+import io.jangada.api.etcd.AlarmRequest.AlarmAction;
+import io.jangada.api.etcd.AlarmType;
+import io.jangada.api.internal.Users;
+import io.jangada.remote.internal.migrate.Changes.Revision;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.server.apply.internal.Fences;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * One attempt to switch, up to the decision: it compares both clusters, and closes the source for the last part.
+ *
+ * <p>A hash of a large store takes longer than the writes may pause. So the attempt compares the hashes first, and from their revision on it
+ * compares each event.
+ */
+final class Attempt {
+    private final Move move;
+    private final Duration pauseMax;
+    private final Duration patience;
+    private final Retries retries;
+
+    /** The histories are equal up to this revision. */
+    private long compared;
+
+    /**
+     * The source is closed, and the target is equal to it.
+     *
+     * @param users their stamp before the comparison
+     */
+    record Pause(long attempt, long revision, long begunNanos, Users users,
+            Optional<Long> shortestTtlSeconds) {}
+
+    Attempt(Move move, Duration pauseMax, Duration patience, Retries retries) {
+        this.move = move;
+        this.pauseMax = pauseMax;
+        this.patience = patience;
+        this.retries = retries;
+    }
+
+    /** Calls {@code decide} in the pause. If it cannot get that far, it leaves the source open. */
+    void run(Look look, Consumer<Pause> decide) {
+        Access access = new Access(move);
+        if (look.state() == State.CLOSED) {
+            access.claim(); // The clients should not wait for the comparison.
+        }
+        Target target = move.newTarget();
+        retries.await(patience, () -> whatIsMissing(target).map(Attempt::notFollowing));
+        long attempt = access.claim();
+        Users users = move.sourceUsers().stamp();
+        Leases leases = new Leases(move, target);
+        compared = move.target().revision();
+        try (Changes ofSource = Changes.watch(move.source(), compared, move.tempDir());
+                Changes ofTarget = Changes.watch(move.target(), compared, move.tempDir())) {
+            move.progress().say(move.histories().compare(compared));
+            move.histories().areEqualUpTo(compared);
+            Consumer<Deadline> catchUp = end -> compareUpTo(move.source().revision(), ofSource,
+                    ofTarget, end);
+            awaitShortLag(catchUp, leases);
+            long begunNanos = System.nanoTime();
+            pause(attempt, end -> {
+                catchUp.accept(end);
+                compareRest(target, leases);
+            });
+            decide.accept(
+                    new Pause(attempt, compared, begunNanos, users, leases.shortestTtlSeconds()));
+        }
+    }
+
+    private Optional<String> whatIsMissing(Target target) {
+        Standing standing = Standing.of(move.target());
+        if (standing.isJangada() && !standing.follows()) {
+            throw notFollowing("the target is no standby"); // Another switch may have opened it, so look again.
+        }
+        if (standing.isFilling()) {
+            return Optional.of("the target is not filled yet");
+        }
+        if (!standing.alarms().isEmpty()) {
+            return Optional.of("the target " + standing.access());
+        }
+        if (move.source().revision() - standing.revision() > Changes.LAG_MAX) {
+            return Optional.of("the target is over " + Changes.LAG_MAX + " revisions behind");
+        }
+        long compacted = move.source().compactRevision();
+        if (compacted > standing.revision()
+                || (compacted > move.target().compactRevision() && target.canCompact(compacted))) {
+            return Optional.of("the target lacks the last compaction");
+        }
+        return target.hasUsers()
+                ? Optional.empty()
+                : Optional.of("the target lacks the current users and roles");
+    }
+
+    private void awaitShortLag(Consumer<Deadline> catchUp, Leases leases) {
+        Deadline end = Calls.deadline(patience);
+        for (Deadline round = Calls.deadline(Duration.ZERO); round.isExpired();) {
+            if (end.isExpired()) {
+                throw notFollowing("the target lags by more than a quarter of --max-pause");
+            }
+            leases.read();
+            round = Calls.deadline(pauseMax.dividedBy(4));
+            catchUp.accept(end);
+        }
+    }
+
+    private void compareUpTo(long revision, Changes ofSource, Changes ofTarget, Deadline end) {
+        for (; compared < revision; compared++) {
+            List<Revision> wanted = ofSource.after(compared, 1, end);
+            List<Revision> present = ofTarget.after(compared, 1, end);
+            if (wanted.isEmpty() || present.isEmpty()) {
+                throw notFollowing(
+                        "the target has reached only revision " + compared + " of " + revision);
+            }
+            if (!wanted.equals(present)) {
+                throw new Diverged("revision " + (compared + 1) + " has other events");
+            }
+            move.progress().sometimes(
+                    () -> "the target has reached revision " + (compared + 1) + " of " + revision);
+        }
+    }
+
+    private void compareRest(Target target, Leases leases) {
+        // The second round confirms the first. "migrate follow" may change a lease between them.
+        Optional<String> difference = leases.copy().flatMap(first -> leases.copy())
+                .flatMap(second -> leases.copy());
+        if (difference.isPresent()) {
+            throw Calls.notYet(difference.get());
+        }
+        if (!target.hasUsers()) {
+            throw Calls.notYet("the users or roles have just changed");
+        }
+        if (move.target().revision() != compared) {
+            throw new Diverged("the target has revisions after " + compared);
+        }
+        move.histories().areEqualUpTo(compared);
+        move.copyCompaction(target, compared);
+    }
+
+    /* Stops the source's writes. If the comparison fails, it reopens the source, and ends the command. */
+    private void pause(long attempt, Consumer<Deadline> compare) {
+        AlarmMember fence = Fences.of(move.target().clusterId(), attempt);
+        move.progress().say("stopping the writes of the source");
+        Deadline end = Calls.deadline(pauseMax);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (Context.CancellableContext limited = Context.current().withDeadline(end, timer)) {
+            move.source().alarm(AlarmAction.ACTIVATE, fence); // Without the limit, or the fence could arrive after its removal.
+            limited.run(() -> {
+                compare.accept(end);
+                requireOnly(fence);
+            });
+        } catch (StatusRuntimeException failed) {
+            String late = end.isExpired()
+                    ? "the pause has exceeded " + GoText.duration(pauseMax.toNanos()) + ": "
+                    : "";
+            throw notSwitched(reopen(fence), late + Calls.text(failed));
+        } catch (CommandFailure failed) {
+            throw notSwitched(reopen(fence), failed.text());
+        } catch (Diverged differ) {
+            reopen(fence);
+            throw differ;
+        } finally {
+            timer.shutdownNow();
+        }
+    }
+
+    /* Another switch may lead to another target, and a script may have disarmed all alarms. */
+    private void requireOnly(AlarmMember fence) {
+        List<AlarmMember> alarms = move.source().alarms().stream()
+                .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT).toList();
+        if (!alarms.equals(List.of(fence)) || move.source().revision() != compared
+                || move.source().followed() != 0) {
+            throw Calls.notYet("something else has changed the alarms of the source");
+        }
+    }
+
+    /* Safe without the arbiter, because this attempt has not asked for the decision. */
+    private Standing reopen(AlarmMember fence) {
+        return retries.whileClosed(patience, hasFailed -> {
+            if (hasFailed) {
+                move.source().connect();
+            }
+            move.source().alarm(AlarmAction.DEACTIVATE, fence);
+            return Standing.of(move.source());
+        });
+    }
+
+    static CommandFailure notSwitched(Standing source, String reason) {
+        return CommandFailure.error("not switched, and the source "
+                + (source.acceptsWrites() ? "is open again" : source.access()) + ": " + reason);
+    }
+
+    private static StatusRuntimeException notFollowing(String sign) {
+        return Calls.notYet(sign + "; does jangada migrate follow run?");
+    }
+}

@@ -1,0 +1,211 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchRequest;
+import io.jangada.api.etcd.WatchResponse;
+import io.jangada.api.mvcc.Event;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revisions of a cluster, without a gap: a watch of all keys.
+ *
+ * <p>The watch never falls behind; events that must wait go to a file. For each 1,000 revisions that etcd sends to a late watch, it reads
+ * all later ones and holds up its writes (etcd: syncWatchers). Thread-safe: one lock; gRPC's threads add, and one thread reads.
+ */
+final class Changes implements ClientResponseObserver<WatchRequest, WatchResponse>, AutoCloseable {
+    /** No watch should begin further behind an etcd than this many revisions. */
+    static final long LAG_MAX = 20_000;
+    static final int MEMORY_BYTES_MAX = 2 << 20;
+    static final long SPOOL_BYTES_MAX = 4L << 30;
+    /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
+    static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
+            Integer.MAX_VALUE);
+
+    private final String side;
+    private final Deque<Revision> inMemory = new ArrayDeque<>();
+    /** The revisions after those in memory. */
+    private final Spool spool;
+    private @Nullable ClientCallStreamObserver<WatchRequest> call;
+    private @Nullable RuntimeException failure;
+    /** Completes after the last callback, which still needs the connection. */
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private long memoryBytes;
+    /* This object has the revisions after the first of these, up to the second. */
+    private long dropped;
+    private long received;
+
+    /** All events of one revision, in their order. */
+    record Revision(long number, List<Event> events, long bytes) {}
+
+    Changes(String side, long after, Path tempDir, long spoolBytesMax) {
+        this.side = side;
+        dropped = after;
+        received = after;
+        try {
+            spool = new Spool(tempDir, spoolBytesMax);
+        } catch (IOException failed) {
+            throw CommandFailure.error(
+                    "cannot write to --temp-dir " + tempDir + ": " + FileErrors.message(failed));
+        }
+    }
+
+    /** Watches the revisions that follow {@code revision}. */
+    static Changes watch(Side side, long revision, Path tempDir) {
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX);
+        WatchGrpc.newStub(side.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .watch(changes)
+                .onNext(WatchRequest.newBuilder().setCreateRequest(
+                        WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
+                                .setStartRevision(revision + 1))
+                        .build());
+        return changes;
+    }
+
+    /** Whether the revision after {@code revision} is here, or will come. */
+    synchronized boolean continues(long revision) {
+        return dropped <= revision && (failure == null || revision < received);
+    }
+
+    /**
+     * Drops the revisions up to {@code revision}, and returns at most {@code countMax} of the next ones; none if none has come by {@code end}.
+     *
+     * @throws NeedsSnapshot if the next revision is compacted, or too large
+     */
+    synchronized List<Revision> after(long revision, int countMax, Deadline end) {
+        try {
+            while (received <= revision && failure == null && !end.isExpired()) {
+                TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
+            }
+            if (received <= revision && failure != null) {
+                throw failure;
+            }
+            dropTo(revision);
+            while (memoryBytes < MEMORY_BYTES_MAX && !spool.isEmpty()) {
+                keep(spool.remove());
+                dropTo(revision);
+            }
+            return inMemory.stream().limit(countMax).toList();
+        } catch (InterruptedException ignored) {
+            throw Calls.interrupted();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void dropTo(long revision) {
+        dropped = revision;
+        while (!inMemory.isEmpty() && inMemory.getFirst().number() <= revision) {
+            memoryBytes -= inMemory.remove().bytes();
+        }
+    }
+
+    private void keep(WatchResponse response) {
+        response.getEventsList().stream()
+                .collect(Collectors.groupingBy(event -> event.getKv().getModRevision(),
+                        LinkedHashMap::new, Collectors.toList()))
+                .forEach((number, events) -> {
+                    inMemory.add(new Revision(number, events,
+                            events.stream().mapToLong(Event::getSerializedSize).sum()));
+                    memoryBytes += inMemory.getLast().bytes();
+                });
+    }
+
+    @Override
+    public synchronized void beforeStart(ClientCallStreamObserver<WatchRequest> started) {
+        call = started;
+    }
+
+    @Override
+    public synchronized void onNext(WatchResponse response) {
+        long[] numbers = response.getEventsList().stream()
+                .mapToLong(event -> event.getKv().getModRevision()).distinct().toArray();
+        if (response.getCompactRevision() != 0) {
+            end(compacted(side, received + 1));
+        } else if (response.getCanceled()) {
+            end(Calls.failure(Status.ABORTED,
+                    "the " + side + " has ended the watch: " + response.getCancelReason()));
+        } else if (!Arrays.equals(numbers,
+                LongStream.rangeClosed(received + 1, received + numbers.length).toArray())) {
+            end(new NeedsSnapshot(
+                    "the watch of the " + side + " has a gap after revision " + received));
+        } else if (failure == null) {
+            add(response, numbers.length);
+        }
+    }
+
+    private void add(WatchResponse response, int revisionCount) {
+        try {
+            if (spool.isEmpty() && memoryBytes < MEMORY_BYTES_MAX) {
+                keep(response);
+            } else {
+                spool.add(response);
+            }
+            received += revisionCount;
+            notifyAll();
+        } catch (IOException failed) {
+            end(Calls.notYet(
+                    "cannot keep more events in --temp-dir: " + FileErrors.message(failed)));
+        }
+    }
+
+    static NeedsSnapshot compacted(String side, long revision) {
+        return new NeedsSnapshot("the " + side + " has compacted revision " + revision);
+    }
+
+    @Override
+    public synchronized void onError(Throwable thrown) {
+        ended.complete(true);
+        StatusRuntimeException failed = Status.fromThrowable(thrown)
+                .asRuntimeException(Status.trailersFromThrowable(thrown));
+        end(Calls.isTooLarge(failed)
+                ? new NeedsSnapshot("the events after revision " + received
+                        + " exceed an eighth of this command's heap")
+                : failed);
+    }
+
+    @Override
+    public void onCompleted() {
+        ended.complete(true);
+        end(Calls.notYet("the " + side + " has ended the watch"));
+    }
+
+    private synchronized void end(RuntimeException why) {
+        failure = failure == null ? why : failure;
+        if (call != null) {
+            call.cancel("no longer needed", null);
+        }
+        notifyAll();
+    }
+
+    @Override
+    public void close() {
+        end(Calls.notYet("the watch is closed"));
+        ended.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+        try {
+            spool.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,224 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import io.grpc.Deadline;
+import io.jangada.remote.internal.migrate.Changes.Revision;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.server.apply.internal.Fences;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the target current until a switch opens it. After each failure it looks again, and goes on at the target's revision. */
+public final class Follow {
+    /** How often the command looks for what no watch shows: leases, users, compactions and a switch. */
+    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final int REVISIONS_MAX = 2_000;
+
+    private final Move move;
+    private final Duration hashInterval;
+    private final boolean mayBeUnguarded;
+    private final Retries retries;
+    private final Renewals renewals;
+    private final Thread renewer;
+
+    /* The runs of the target when it last followed, and those of the source when the watch began. */
+    private Set<Long> followingRuns = Set.of();
+    private Set<Long> watchedRuns = Set.of();
+
+    /** The revision of an etcd target at the last look, if the source did not answer; otherwise 0. */
+    private long revisionAlone;
+
+    private long revision;
+    private Deadline nextHashes = Calls.deadline(Duration.ZERO);
+    private @Nullable Hashes hashes;
+    /** Outlasts failures of the target. */
+    private @Nullable Changes changes;
+
+    /**
+     * Prepares to follow, without a call to either cluster.
+     *
+     * @param mayBeUnguarded whether to accept an etcd target that cannot refuse other writers
+     */
+    public Follow(Move move, Duration hashInterval, boolean mayBeUnguarded) {
+        this.move = move;
+        this.hashInterval = hashInterval;
+        this.mayBeUnguarded = mayBeUnguarded;
+        retries = new Retries(move.progress()::say);
+        renewals = new Renewals(move.target().copy());
+        renewer = Thread.ofPlatform().daemon().name("renewals").unstarted(renewals);
+    }
+
+    /** Blocks until a switch opens the target. */
+    public void run() {
+        try {
+            retries.run(FOR_EVER, () -> {
+                for (Optional<Look> next = look(); next.isPresent(); next = look()) {
+                    follow(next.get());
+                }
+            });
+            move.progress().say("a switch has opened the target: there is nothing more to follow");
+        } finally {
+            renewer.interrupt();
+            Optional.ofNullable(changes).ifPresent(Changes::close);
+        }
+    }
+
+    /* Returns a state in which the target may follow; empty if the work is done. */
+    private Optional<Look> look() {
+        renewals.isAboutToFollow(false);
+        Look look = Look.connect(move);
+        if (look.ofTarget().filter(target -> !target.isJangada()).isPresent()) {
+            keepLeases(look);
+        }
+        boolean hasOpened = look.ofTarget().filter(Standing::isOpen).isPresent()
+                && move.target().hasRunSince(followingRuns);
+        if (hasOpened && look.ofSource().filter(Standing::isOpen).isEmpty()) {
+            look.told(); // The source may be stopped by now, and a hash would hold up the target's first clients.
+            return Optional.empty();
+        }
+        if (hasOpened && look.state() == State.READY) {
+            throw new Diverged("somebody has opened the target without the source");
+        }
+        look = (look.state().ofFollow == Action.WAIT ? look : look.proved()).told();
+        Action action = look.state().ofFollow;
+        if (action != Action.FOLLOW && action != Action.NOTHING) {
+            throw look.obstacle(action);
+        }
+        return Optional.of(look).filter(ignored -> action == Action.FOLLOW);
+    }
+
+    private void keepLeases(Look look) {
+        boolean isAlone = look.state() == State.SOURCE_SILENT && look.target().follows();
+        if (isAlone && revisionAlone != 0 && look.target().revision() > revisionAlone) {
+            throw look.as(look.state(),
+                    "clients write to the target, so this command keeps its leases no longer")
+                    .told().obstacle(Action.REFUSE);
+        }
+        revisionAlone = isAlone ? look.target().revision() : 0;
+        renewals.isAboutToFollow(look.state() == State.READY
+                && look.target().revision() <= look.source().revision());
+        if (!renewer.isAlive()) {
+            renewer.start();
+        }
+    }
+
+    /* Returns once the target no longer follows. */
+    private void follow(Look look) {
+        requireGuard();
+        revision = move.histories().equalRevision();
+        Target target = move.newTarget();
+        try {
+            target.begin(look.target());
+        } catch (NeedsSnapshot gap) {
+            fill(target, Calls.text(gap));
+        }
+        followingRuns = move.target().runs();
+        renewals.isAboutToFollow(false);
+        while (true) {
+            try {
+                replayAll(target);
+                return;
+            } catch (NeedsSnapshot gap) {
+                fill(target, Calls.text(gap));
+            }
+        }
+    }
+
+    private void requireGuard() {
+        if (!mayBeUnguarded && move.isUnguarded()) {
+            throw CommandFailure.error(Move.UNGUARDED);
+        }
+    }
+
+    /* The watch begins before the snapshot, so the source may compact during the fill. */
+    private void fill(Target target, String reason) {
+        watchAfter(move.source().revision());
+        target.fill(reason);
+        revision = move.target().revision();
+        move.histories().areEqualUpTo(revision);
+        nextHashes = Calls.deadline(Duration.ZERO);
+    }
+
+    private Changes watchAfter(long first) {
+        Optional.ofNullable(changes).ifPresent(Changes::close);
+        changes = Changes.watch(move.source(), first, move.tempDir());
+        watchedRuns = move.source().runs();
+        return changes;
+    }
+
+    private void replayAll(Target target) {
+        hashes = null;
+        Changes next = changes != null && changes.continues(revision)
+                && move.source().hasRunSince(watchedRuns) ? changes : watchAgain();
+        move.progress().say("following from revision " + revision);
+        Leases leases = new Leases(move, target);
+        while (move.isFollowing()) {
+            copyRest(target, leases);
+            for (Deadline end = Calls.deadline(ROUND); !end.isExpired();) {
+                replay(next.after(revision, REVISIONS_MAX, end), target, leases);
+            }
+            retries.progressed();
+        }
+    }
+
+    private Changes watchAgain() {
+        // Before etcd 3.4.34 and 3.5.16, a watch from the compact revision lacks that revision's deletions.
+        if (move.source().compactRevision() > revision) {
+            throw Changes.compacted("source", revision + 1);
+        }
+        long lag = move.source().revision() - revision;
+        if (lag > Changes.LAG_MAX && !move.source().isJangada()) {
+            throw new NeedsSnapshot("the target is " + lag + " revisions behind");
+        }
+        return watchAfter(revision);
+    }
+
+    private void replay(List<Revision> revisions, Target target, Leases leases) {
+        for (List<Revision> rest = revisions; !rest.isEmpty();) {
+            if (!move.target().isJangada()) { // A standby checks that itself.
+                move.requireProvenRevision();
+            }
+            List<Step> steps = Step.isLarge(rest.getFirst())
+                    ? List.of(Step.ofLarge(rest.getFirst(), move.target()))
+                    : rest.stream().takeWhile(one -> !Step.isLarge(one)).map(Step::of).toList();
+            leases.grantFor(rest.subList(0, steps.size()));
+            for (int done = 0; done < steps.size();) {
+                done += target.replay(steps.subList(done, steps.size()));
+                move.histories().areEqualUpTo(revision + done);
+            }
+            leases.revoked(steps.getFirst().writes().getRevokedLease());
+            revision += steps.size();
+            rest = rest.subList(steps.size(), rest.size());
+        }
+    }
+
+    private void copyRest(Target target, Leases leases) {
+        move.requireProvenRevision();
+        if (!target.hasUsers()) {
+            requireGuard();
+            target.copyUsers();
+            move.progress().say("copied the users and roles");
+        }
+        leases.copy();
+        move.copyCompaction(target, revision);
+        if (hashes != null && hashes.isDone()) {
+            if (hashes.areEqual()) {
+                move.progress().say(Hashes.equalAt(hashes.revision()));
+                nextHashes = Calls.deadline(hashInterval);
+            }
+            hashes = null;
+        } else if (hashes == null && nextHashes.isExpired()) {
+            hashes = Hashes.begin(move.source(), move.target(), revision).orElse(null);
+        }
+        move.progress()
+                .sometimes(() -> "the target is at revision " + revision + ", "
+                        + (move.source().revision() - revision) + " behind"
+                        + (move.source().alarms().stream().noneMatch(Fences::isFence)
+                                ? ""
+                                : "; a switch has stopped the writes of the source"));
+    }
+}

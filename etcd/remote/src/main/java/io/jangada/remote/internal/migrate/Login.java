@@ -1,0 +1,55 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.output.CommandFailure;
+import java.util.Optional;
+
+/** A log-in at one member. All its calls fail once its {@linkplain OneConnection connection} is lost. */
+record Login(String endpoint, OneConnection connection, Channel channel, StatusResponse status,
+        long nanos) {
+    /**
+     * Empty if the member does not answer.
+     *
+     * @param side "source" or "target"
+     */
+    static Optional<Login> at(String side, EtcdClient client, String endpoint,
+            OneConnection connection, long nanos) {
+        String place = side + " (" + endpoint + ")";
+        try {
+            return client.logIn(endpoint).map(plain -> {
+                Channel channel = ClientInterceptors.intercept(plain,
+                        new SideInterceptor(place, client.requestTimeoutMillis(), connection));
+                return new Login(endpoint, connection, channel,
+                        MaintenanceGrpc.newBlockingStub(channel)
+                                .status(StatusRequest.getDefaultInstance()),
+                        nanos);
+            });
+        } catch (StatusRuntimeException failed) {
+            Metadata trailers = new Metadata();
+            trailers.put(SideInterceptor.SIDE, place);
+            throw failed.getStatus().asRuntimeException(trailers);
+        } catch (CommandFailure refused) {
+            throw CommandFailure.badConnection("at the " + place + ": " + refused.text()
+                    + (side.equals("source")
+                            ? ""
+                            : ". Give --dest-user while the target has another password than the source."
+                                    + " Leave it out once follow has copied the users"));
+        }
+    }
+
+    boolean leads() {
+        return status.getLeader() == status.getHeader().getMemberId();
+    }
+
+    long clusterId() {
+        return status.getHeader().getClusterId();
+    }
+}

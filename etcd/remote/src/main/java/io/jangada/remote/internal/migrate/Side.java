@@ -1,0 +1,328 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.auth.Role;
+import io.jangada.api.etcd.AlarmMember;
+import io.jangada.api.etcd.AlarmRequest;
+import io.jangada.api.etcd.AlarmRequest.AlarmAction;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleGetRequest;
+import io.jangada.api.etcd.AuthRoleListRequest;
+import io.jangada.api.etcd.AuthUserListRequest;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.internal.StandbyChange;
+import io.jangada.api.internal.StandbyGrpc;
+import io.jangada.api.internal.StandbyQuery;
+import io.jangada.api.internal.StandbyState;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The source or the target, with a connection to one of its members. For one thread. */
+final class Side {
+    /** As the key and the end of a range: all keys. */
+    static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    /** A token lasts five minutes by default (etcd: simpleTokenTTLDefault, DefaultTTL), and a snapshot or a fill can take longer. */
+    private static final Duration LOGIN_AGE_MAX = Duration.ofMinutes(1);
+
+    private final String name;
+    private final EtcdClient client;
+    private final LongSupplier nanos;
+    /** The members that answered at the last connection. */
+    private List<Login> members = List.of();
+
+    /** The one of them that gets the calls; null before the first connection. */
+    private @Nullable Login member;
+
+    /** Empty until somebody asks. */
+    private Set<Long> runs = Set.of();
+
+    private boolean isJangada;
+    private long knownCompactRevision = 1;
+
+    Side(String name, EtcdClient client, LongSupplier nanos) {
+        this.name = name;
+        this.client = client;
+        this.nanos = nanos;
+    }
+
+    /** The same cluster, for another thread to connect to. */
+    Side copy() {
+        return with(client);
+    }
+
+    Side with(EtcdClient other) {
+        return new Side(name, other, nanos);
+    }
+
+    EtcdClient client() {
+        return client;
+    }
+
+    /**
+     * Logs in at the leader or, if the endpoints lack it, at a member that has one. The cluster may have been restored since the last
+     * connection, so a command must {@linkplain Look look} again.
+     */
+    void connect() {
+        client.connectAgain();
+        List<Login> found = new ArrayList<>();
+        List<StatusRuntimeException> failures = new ArrayList<>();
+        for (String endpoint : client.endpoints()) {
+            try {
+                Login.at(name, client, endpoint, new OneConnection(), nanos.getAsLong())
+                        .ifPresent(found::add);
+            } catch (StatusRuntimeException failed) {
+                failures.add(failed);
+            }
+        }
+        requireOneCluster(found);
+        members = found.stream().filter(one -> !one.status().getIsLearner()).toList();
+        member = members.stream().max(Comparator.comparing(Login::leads))
+                .orElseThrow(() -> failures.isEmpty() ? silence() : failures.getLast());
+        runs = Set.of();
+        knownCompactRevision = 1;
+        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED, this::standby).isPresent();
+    }
+
+    private void requireOneCluster(List<Login> found) {
+        if (found.stream().mapToLong(Login::clusterId).distinct().count() > 1) {
+            throw CommandFailure.error("the endpoints of the "
+                    + name + " are not one cluster: " + found.stream()
+                            .map(one -> one.endpoint() + " is in cluster "
+                                    + GoText.id(one.clusterId()))
+                            .collect(Collectors.joining(", "))
+                    + ". Check them, and the members' --initial-cluster");
+        }
+    }
+
+    private StatusRuntimeException silence() {
+        List<String> reasons = client.unreachable();
+        String waited = client.endpoints().isEmpty()
+                ? "its endpoints are unknown"
+                : "no voter at " + endpoints() + " has answered within --dial-timeout";
+        return Calls.notYet("no member of the " + name + " answers: "
+                + (reasons.isEmpty() ? waited : String.join("; ", reasons)));
+    }
+
+    /** Gets a new token on the same connection. */
+    void logIn() {
+        member = Login
+                .at(name, client, member().endpoint(), member().connection(), nanos.getAsLong())
+                .orElseThrow(() -> Calls
+                        .notYet("the " + name + " does not answer at " + member().endpoint()));
+    }
+
+    /** Sends the next calls to the member {@code id}, if it answered at the last connection. */
+    void prefer(long id) {
+        member = members.stream().filter(one -> one.status().getHeader().getMemberId() == id)
+                .findFirst().orElse(member());
+        logIn();
+    }
+
+    /** The same cluster at a member that does not lead, if there is one: for work that holds a member up. */
+    Side atFollower() {
+        return atOtherMembers().stream().filter(one -> !one.member().leads()).findFirst()
+                .orElse(this);
+    }
+
+    /** The same cluster at each other member that has answered since the last connection. */
+    List<Side> atOtherMembers() {
+        List<Side> others = new ArrayList<>();
+        for (Login one : members) {
+            if (!one.endpoint().equals(member().endpoint())) {
+                Side other = copy();
+                other.member = one;
+                other.isJangada = isJangada;
+                Calls.unless(Status.Code.UNAVAILABLE, () -> {
+                    other.logIn();
+                    return other;
+                }).ifPresent(others::add);
+            }
+        }
+        return others;
+    }
+
+    /** A number for each member that changes when it starts again, and one for this connection. */
+    Set<Long> runs() {
+        if (runs.isEmpty()) {
+            Set<Long> found = new HashSet<>(Set.of(UUID.randomUUID().getLeastSignificantBits()));
+            run().ifPresent(found::add);
+            atOtherMembers().forEach(other -> other.run().ifPresent(found::add));
+            revision(); // The metrics came by other connections. This fails if the cluster was replaced meanwhile.
+            runs = Set.copyOf(found);
+        }
+        return runs;
+    }
+
+    private Optional<Long> run() {
+        try {
+            return Optional.of(isJangada ? standby().getRun() : 0).filter(run -> run != 0)
+                    .or(() -> metrics().flatMap(all -> all.sum("process_start_time_seconds"))
+                            .map(start -> Double.doubleToLongBits(start)
+                                    ^ status().getHeader().getMemberId()));
+        } catch (StatusRuntimeException ignored) {
+            return Optional.empty(); // One member that lags must not stop the move.
+        }
+    }
+
+    /** Whether one of these earlier {@link #runs} goes on. Then nobody has restored or emptied the cluster since. */
+    boolean hasRunSince(Collection<Long> earlier) {
+        return !Collections.disjoint(runs(), earlier);
+    }
+
+    /** The endpoints at which a voter answered at the last connection. */
+    List<String> answeringEndpoints() {
+        return members.stream().map(Login::endpoint).toList();
+    }
+
+    private Login member() {
+        return Objects.requireNonNull(member, "not connected");
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** As in the flag. */
+    String endpoints() {
+        return String.join(",", client.endpoints());
+    }
+
+    String product() {
+        return isJangada ? "Jangada" : "etcd " + status().getVersion();
+    }
+
+    /** The connection for the next calls. Logs in again if the token is old. */
+    Channel channel() {
+        if (nanos.getAsLong() - member().nanos() > LOGIN_AGE_MAX.toNanos()) {
+            logIn();
+        }
+        return member().channel();
+    }
+
+    AuthGrpc.AuthBlockingStub auth() {
+        return AuthGrpc.newBlockingStub(channel());
+    }
+
+    List<String> userNames() {
+        return auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList();
+    }
+
+    List<String> roleNames() {
+        return auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList();
+    }
+
+    Role role(String role) {
+        return Role.newBuilder().setName(ByteString.copyFromUtf8(role))
+                .addAllKeyPermission(
+                        auth().roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
+                                .getPermList())
+                .build();
+    }
+
+    /** The member's status at the last log-in. */
+    StatusResponse status() {
+        return member().status();
+    }
+
+    long clusterId() {
+        return member().clusterId();
+    }
+
+    /** Whether the cluster can be a standby. An earlier release of Jangada cannot, and counts as etcd. */
+    boolean isJangada() {
+        return isJangada;
+    }
+
+    boolean isEtcd34() {
+        return status().getVersion().startsWith("3.4.");
+    }
+
+    Optional<MemberMetrics> metrics() {
+        return client.metrics(member().endpoint()).map(MemberMetrics::new);
+    }
+
+    /** The value of a metric without labels; empty if the member does not tell it. */
+    Optional<Long> metric(String metric) {
+        return metrics().flatMap(all -> all.sum(metric)).map(Double::longValue);
+    }
+
+    RangeResponse range(RangeRequest.Builder request) {
+        return KVGrpc.newBlockingStub(channel()).range(request.build());
+    }
+
+    /** The current revision. This read is linearizable, so the member's other answers are at least as new afterwards. */
+    long revision() {
+        return range(RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)).getHeader()
+                .getRevision();
+    }
+
+    /** The oldest revision that is not compacted. No cheap call tells it, so this searches for it. */
+    long compactRevision() {
+        long high = revision();
+        long low = Math.min(knownCompactRevision, high);
+        for (long probe = low; low < high; probe = low + (high - low) / 2) {
+            RangeRequest.Builder read = RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)
+                    .setSerializable(true).setRevision(probe);
+            if (Calls.unless(Status.Code.OUT_OF_RANGE, () -> range(read)).isPresent()) {
+                high = probe;
+            } else {
+                low = probe + 1;
+            }
+        }
+        knownCompactRevision = low;
+        return low;
+    }
+
+    /** The raised alarms. The question goes through the cluster's log. */
+    List<AlarmMember> alarms() {
+        return alarm(AlarmAction.GET, AlarmMember.getDefaultInstance());
+    }
+
+    List<AlarmMember> alarm(AlarmAction action, AlarmMember alarm) {
+        return MaintenanceGrpc.newBlockingStub(channel()).alarm(
+                AlarmRequest.newBuilder().setAction(action).setAlarm(alarm.getAlarm())
+                        .setMemberID(alarm.getMemberID()).build())
+                .getAlarmsList();
+    }
+
+    /** The ID of the cluster of which this one is a standby; 0 for none, and for etcd. */
+    long followed() {
+        return isJangada ? standby().getRecord().getSource() : 0;
+    }
+
+    StandbyState standby() {
+        return StandbyGrpc.newBlockingStub(channel()).get(StandbyQuery.getDefaultInstance());
+    }
+
+    StandbyState change(StandbyChange.Builder change) {
+        StandbyState state = StandbyGrpc.newBlockingStub(channel()).change(change.build());
+        if (!state.getRefusal().isEmpty()) {
+            throw Calls.failure(Status.FAILED_PRECONDITION,
+                    "the " + name + " refuses: " + state.getRefusal());
+        }
+        return state;
+    }
+}

@@ -1,0 +1,181 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import static io.jangada.remote.internal.migrate.Action.FINISH;
+import static io.jangada.remote.internal.migrate.Action.FINISH_IF_FORCED;
+import static io.jangada.remote.internal.migrate.Action.FOLLOW;
+import static io.jangada.remote.internal.migrate.Action.NOTHING;
+import static io.jangada.remote.internal.migrate.Action.OPEN_SOURCE;
+import static io.jangada.remote.internal.migrate.Action.OPEN_TARGET;
+import static io.jangada.remote.internal.migrate.Action.REFUSE;
+import static io.jangada.remote.internal.migrate.Action.SWITCH;
+import static io.jangada.remote.internal.migrate.Action.WAIT;
+
+import java.util.Optional;
+
+/**
+ * The states that two clusters can be in, and what each command does in them. docs/server/moving.md has the same table.
+ *
+ * <p>An advice has commands in backticks, which {@link Look#advice} spells out.
+ */
+enum State {
+    READY(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
+            "The target is empty, or an etcd with a beginning of the source's history.",
+            "Run `follow`, and then `switch`."),
+
+    FOLLOWING(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
+            "The target follows the source.",
+            "Keep `follow` running, and run `switch`."),
+
+    CLOSED(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
+            "A switch has closed the source, and is not decided.",
+            "Keep `follow` running, and run `switch`. To give up, run `switch --abort`."),
+
+    DECIDED(WAIT, FINISH, REFUSE, FINISH,
+            "A switch to the target has been decided, but is not finished.",
+            "Run `switch`."),
+
+    SWITCHED(NOTHING, NOTHING, REFUSE, NOTHING,
+            "A switch to the target has been decided and finished.",
+            "Point the clients at the target. To go back, run `swapped follow`, and then `swapped switch`."),
+
+    REOPENED(REFUSE, FINISH, REFUSE, REFUSE,
+            "Both are open after a switch. The target has all keys of the source.",
+            "Run `switch` at once, which closes the source again."),
+
+    SWITCHED_THE_OTHER_WAY(FOLLOW, SWITCH, NOTHING, REFUSE,
+            "The last switch went from the target to the source.",
+            "To go back, run `follow`, and then `switch`."),
+
+    FOLLOWING_THE_OTHER_WAY(REFUSE, REFUSE, REFUSE, REFUSE,
+            "The source follows the target.",
+            "You may have swapped the endpoints. To go on, keep `swapped follow` running, and run `swapped switch`."),
+
+    CLOSED_THE_OTHER_WAY(REFUSE, REFUSE, REFUSE, REFUSE,
+            "A switch from the target to the source is not finished.",
+            "Keep `swapped follow` running, and run `swapped switch`."),
+
+    DIVERGED(REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE,
+            "One cluster was restored or emptied, or both have accepted writes.",
+            "Delete nothing, and save a snapshot of each. To go on with the target, run `switch --force`. To go on "
+                    + "with the source, run `swapped switch --force`."),
+
+    UNPROVEN(REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE,
+            "The histories cannot be compared, and nothing shows that the source was not restored.",
+            "If the source was restored, it lacks writes: to go on with the target, run `switch --force`. If you are "
+                    + "sure that the source has all writes of the target, run `follow --trust-revision N`."
+                    + " To go on with the source alone, run `switch --abort`."),
+
+    OUTDATED(REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE,
+            "The source has compacted past an etcd target.",
+            "If the source was restored, it lacks writes: to go on with the target, run `switch --force`. Otherwise "
+                    + "keep the target's data directory, restore a snapshot of the source into a new one, and run `follow`."),
+
+    OWN_USERS(REFUSE, REFUSE, OPEN_SOURCE, REFUSE,
+            "A move would delete users or roles of the target, or turn its authentication off.",
+            "You may have swapped the endpoints. Otherwise set up the same users and roles at the source, or remove "
+                    + "them at the target."),
+
+    UNRELATED(REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE,
+            "The target has keys of its own, and no move links the two.",
+            "You may have swapped the endpoints: see `swapped check`. Otherwise keep the target's data, and move to a "
+                    + "new cluster."),
+
+    TIED_ELSEWHERE(REFUSE, REFUSE, REFUSE, REFUSE,
+            "One of them is closed by a move with a third cluster.",
+            "Check the endpoints. If that cluster is lost for good, name it as the source and the closed one as the "
+                    + "target, and switch with --without-source."),
+
+    SOURCE_SILENT(WAIT, WAIT, WAIT, OPEN_TARGET,
+            "Only the target answers.",
+            "Start the source, or correct its flags. If it is lost for good, run `switch --without-source`."),
+
+    TARGET_SILENT(WAIT, WAIT, WAIT, WAIT,
+            "The target does not answer.",
+            "Start the target, or correct its flags. If it is lost for good and the source is closed, run `swapped "
+                    + "switch --without-source`.");
+
+    /** {@code check} passes if this is {@link Action#FOLLOW}. */
+    final Action ofFollow;
+    final Action ofSwitch;
+    final Action ofAbort;
+    final Action withoutSource;
+    final String meaning;
+    final String advice;
+
+    State(Action ofFollow, Action ofSwitch, Action ofAbort, Action withoutSource, String meaning,
+            String advice) {
+        this.ofFollow = ofFollow;
+        this.ofSwitch = ofSwitch;
+        this.ofAbort = ofAbort;
+        this.withoutSource = withoutSource;
+        this.meaning = meaning;
+        this.advice = advice;
+    }
+
+    /** In capitals, because scripts search the output for "following" and "switched". */
+    String words() {
+        return name().replace('_', ' ');
+    }
+
+    /** The state by the fences and records alone. {@link Look#proved} adds the histories and the users. */
+    static State of(Standing source, Standing target) {
+        if (source.isTiedToAnotherThan(target) || target.isTiedToAnotherThan(source)) {
+            return TIED_ELSEWHERE;
+        }
+        return ofMove(source, target).or(() -> ofMove(target, source).map(State::theOtherWay))
+                .orElseGet(() -> withoutMove(source, target));
+    }
+
+    /* Empty if no move goes in this direction. */
+    private static Optional<State> ofMove(Standing from, Standing to) {
+        if (isDecided(from, to)) {
+            return Optional.of(DECIDED);
+        }
+        if (isSwitched(from, to)) {
+            return Optional.of(SWITCHED);
+        }
+        if (from.follows() || isDecided(to, from) || isSwitched(to, from)) {
+            return Optional.empty();
+        }
+        // Release 11432c9b left no record at an etcd that followed.
+        boolean mayFollow = to.follows() || (from.isFenced() && !to.isJangada() && to.isOpen());
+        return Optional.of(from.isFenced() ? CLOSED : FOLLOWING).filter(ignored -> mayFollow);
+    }
+
+    /** The decision is the last step for an etcd source. A Jangada source keeps its fence until all is done. */
+    static boolean isDecided(Standing from, Standing to) {
+        if (!from.isJangada()) {
+            return false;
+        }
+        if (from.follows()) { // If each follows the other, somebody has disarmed that fence.
+            return from.isFenced() || (to.follows() && !(to.isJangada() && to.isFenced()));
+        }
+        return from.isFenced() && to.isJangada() && to.isOpen() && !to.isNew();
+    }
+
+    private static boolean isSwitched(Standing from, Standing to) {
+        return to.isOpen() && (from.isJangada()
+                ? from.follows() && !from.hasFollowed()
+                        && (to.isJangada() ? to : from).hasSwitched()
+                : from.isFenced() && !from.follows() && !to.isNew());
+    }
+
+    private State theOtherWay() {
+        if (this == SWITCHED) {
+            return SWITCHED_THE_OTHER_WAY;
+        }
+        return this == FOLLOWING ? FOLLOWING_THE_OTHER_WAY : CLOSED_THE_OTHER_WAY;
+    }
+
+    private static State withoutMove(Standing source, Standing target) {
+        if (source.isOpen() && target.isOpen() && target.hasSwitched()
+                && !(source.isJangada() && source.isNew())) {
+            return REOPENED;
+        }
+        if (target.isJangada() ? target.isOpen() && target.revision() == 1 : source.isOpen()) {
+            return READY;
+        }
+        return source.isFenced() ? DIVERGED : UNRELATED;
+    }
+}

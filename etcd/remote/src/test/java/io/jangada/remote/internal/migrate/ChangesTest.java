@@ -1,0 +1,78 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.jangada.api.etcd.WatchResponse;
+import io.jangada.remote.internal.migrate.Changes.Revision;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangesTest {
+    private static final Deadline NOW = Calls.deadline(Duration.ZERO);
+
+    @Test
+    void eventsBeyondTheMemoryWaitInAFileAndKeepTheirOrder(@TempDir Path folder) {
+        try (Changes changes = new Changes("source", 0, folder, Changes.SPOOL_BYTES_MAX)) {
+            LongStream.rangeClosed(1, 10).forEach(
+                    revision -> changes.onNext(response(Changes.MEMORY_BYTES_MAX / 2, revision)));
+            changes.onCompleted();
+
+            assertThat(folder).isEmptyDirectory();
+            assertThat(changes.after(0, 100, NOW)).extracting(Revision::number).containsExactly(1L,
+                    2L);
+            assertThat(changes.after(6, 100, NOW)).extracting(Revision::number).containsExactly(7L,
+                    8L);
+            assertThat(LongStream.rangeClosed(0, 11).filter(changes::continues)).containsExactly(6L,
+                    7L, 8L, 9L);
+            assertThat(changes.after(9, 100, NOW)).extracting(Revision::number)
+                    .containsExactly(10L);
+            assertThatThrownBy(() -> changes.after(10, 100, NOW))
+                    .hasMessageContaining("has ended the watch");
+        }
+    }
+
+    @Test
+    void aFullFileEndsTheWatchAndKeepsItsEvents(@TempDir Path folder) {
+        try (Changes changes = new Changes("source", 0, folder, 2_000)) {
+            changes.onNext(response(Changes.MEMORY_BYTES_MAX, 1));
+            LongStream.rangeClosed(2, 5)
+                    .forEach(revision -> changes.onNext(response(1_000, revision)));
+
+            assertThat(changes.after(1, 100, NOW)).extracting(Revision::number).containsExactly(2L,
+                    3L);
+            assertThat(changes.continues(3)).isFalse();
+            assertThatThrownBy(() -> changes.after(3, 100, NOW))
+                    .hasMessage(
+                            "UNAVAILABLE: cannot keep more events in --temp-dir: they exceed 2.0 kB");
+        }
+    }
+
+    @Test
+    void nothingAfterAGapIsHandedOut(@TempDir Path folder) {
+        try (Changes changes = new Changes("source", 4, folder, Changes.SPOOL_BYTES_MAX)) {
+            changes.onNext(response(1, 5, 5, 6));
+            changes.onNext(response(1, 8));
+            changes.onNext(response(1, 7));
+
+            assertThat(changes.after(4, 100, NOW)).extracting(one -> one.events().size())
+                    .containsExactly(2, 1);
+            assertThatThrownBy(() -> changes.after(6, 100, NOW)).isInstanceOf(NeedsSnapshot.class);
+        }
+    }
+
+    private static WatchResponse response(int valueBytes, long... revisions) {
+        WatchResponse.Builder response = WatchResponse.newBuilder();
+        for (long revision : revisions) {
+            response.addEventsBuilder().getKvBuilder().setModRevision(revision)
+                    .setValue(ByteString.copyFrom(new byte[valueBytes]));
+        }
+        return response.build();
+    }
+}

@@ -1,0 +1,66 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.jangada.api.internal.StandbyRecord;
+import io.jangada.server.apply.internal.Fences;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StateTest {
+    @Test
+    void manualHasTheTable() throws IOException {
+        String rows = Stream.of(State.values())
+                .map(state -> String.join(" | ", "| " + state.words(), state.meaning,
+                        state.ofFollow.words,
+                        state.ofSwitch.words, state.ofAbort.words, state.withoutSource.words,
+                        state.advice + " |"))
+                .collect(Collectors.joining("\n"));
+
+        assertThat(Files.readString(Path.of("../../docs/server/moving.md"))).contains(rows);
+    }
+
+    @Test
+    void noCommandWritesKeysOverThoseOfAnOpenJangadaOrOpensASecondCluster() {
+        for (Standing source : standings(1, 2)) {
+            for (Standing target : standings(2, 1)) {
+                State state = State.of(source, target);
+                if (target.isJangada() && target.isOpen() && target.revision() > 1) {
+                    assertThat(state.ofFollow).as("%s to %s", source, target)
+                            .isNotEqualTo(Action.FOLLOW);
+                    assertThat(state.ofAbort).as("%s to %s", source, target)
+                            .isNotEqualTo(Action.OPEN_SOURCE);
+                }
+                if (source.isOpen()) {
+                    assertThat(state.withoutSource).as("%s to %s", source, target)
+                            .isEqualTo(Action.REFUSE);
+                }
+                if (source.follows()) {
+                    assertThat(state.ofFollow).as("%s to %s", source, target)
+                            .isNotEqualTo(Action.FOLLOW);
+                }
+            }
+        }
+    }
+
+    private static List<Standing> standings(long id, long other) {
+        return Lists.cartesianProduct(Collections.nCopies(6, List.of(false, true))).stream()
+                .map(flags -> {
+                    boolean isJangada = flags.getFirst();
+                    return new Standing(id, isJangada,
+                            flags.get(1) ? List.of(Fences.of(other, 2)) : List.of(),
+                            StandbyRecord.newBuilder().setSource(flags.get(2) ? other : 0)
+                                    .setAttempt(isJangada && flags.get(3) ? 3 : 0)
+                                    .setHasCopiedUsers(flags.get(4)).build(),
+                            flags.getLast() ? 9 : 1);
+                }).toList();
+    }
+}
