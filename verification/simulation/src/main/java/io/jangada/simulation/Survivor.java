@@ -4,7 +4,6 @@ package io.jangada.simulation;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.internal.SoleVoter;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.internal.directory.Origin;
 import io.jangada.wal.WalConfig;
@@ -91,7 +90,7 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
 
     private void force(MemoryDisk forced, MemoryBackend state, WalConfig wal) throws IOException {
         StoppedHost host = SimulatedMember.stopped(id, forced);
-        long unused = SoleVoter.make(host, wal, SimulatedMember.GROUP,
+        long unused = host.makeSoleVoter(wal, SimulatedMember.GROUP,
                 SimulatedMember.applier(MvccStore.open(state), founders), () -> {});
     }
 }

@@ -1,6 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.internal;
 
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
@@ -10,6 +20,7 @@ import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -18,16 +29,24 @@ import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The files of a host that does not run. Immutable.
+ * The files of a host that does not run. Immutable. The methods block.
  *
- * @param walDirectory only read; the caller keeps the host from starting
+ * @param walDirectory only {@link #makeSoleVoter} writes there; the caller keeps the host from starting
  * @param snapshotDirectory opened as at a start, which deletes incomplete files and renames damaged ones
  */
 public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         Path snapshotDirectory) {
+
+    /** The caller's step between the checks and the first change. */
+    public interface Decision {
+        /** Records durably that the member leaves its peers, and that {@link #makeSoleVoter} must be repeated until it has returned. */
+        void record() throws IOException;
+    }
 
     /** Whether this member was the only voter of one of its groups. Then no peer can replace a damaged log. Changes nothing. */
     public boolean isOnlyVoter() throws IOException {
@@ -46,6 +65,16 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     }
 
     /**
+     * Throws unless the member has an intact log. Changes nothing: opening would create a log, and so hide from the next start that the
+     * member has lost it.
+     */
+    public void requireLog(long group) throws IOException {
+        if (!hasLog(group)) {
+            throw new IOException("the member has no log in " + walDirectory);
+        }
+    }
+
+    /**
      * Recovers {@code machine} as a start would, and then applies the rest of the group's log, {@linkplain LogTail committed or not}. Works
      * on the caller's thread. Afterwards the machine's state must never run in the old group again, which may replace those entries.
      *
@@ -53,15 +82,108 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * @throws IOException if the disk fails, the log is damaged, or state and log do not fit together
      */
     public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
-        GroupConfig config = GroupConfig.builder(group, GroupStart.JOIN,
-                List.of(new Member(identity.memberId(), List.of()))).build();
+        GroupConfig config = configAlone(group);
         StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
         GroupRecovery.Recovered recovered;
-        try (SnapshotStore snapshots = SnapshotStore.open(disk, snapshotDirectory, identity, 1)) {
+        try (SnapshotStore snapshots = openSnapshots()) {
             recovered = GroupRecovery.stopped(config, machine, snapshots,
                     (resets, mark, hardState) -> {}, stored);
         }
         TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
         return new GroupExport(end.state().last(), end.uncommittedCount());
+    }
+
+    /**
+     * Makes this member the only member of its group, without a quorum. It commits the whole log, and then changes that remove the other
+     * members (etcd: CreateConfigChangeEnts). etcd first drops the entries that it does not know to be committed; {@link LogTail} says why
+     * they must stay. The next start applies all of this like any committed entries.
+     *
+     * <p>The log then differs from the other members' logs. The caller must keep those members away for good. For a host with one group, and a
+     * persistent state machine. May be repeated, also after a failure or a crash.
+     *
+     * @param config of the log, as the member uses it
+     * @return the number of commands and changes that the member had not known to be committed
+     * @throws IOException if the disk fails, or the member cannot go on alone. Before {@code decision}, this method changes only what a
+     *     start would change
+     */
+    public long makeSoleVoter(WalConfig config, long group, StateMachine<?> machine,
+            Decision decision) throws IOException {
+        requireLog(group);
+        try (Wal wal = Wal.openLazily(disk, walDirectory, config, identity, Runnable::run);
+                SnapshotStore snapshots = openSnapshots()) {
+            long self = identity.memberId();
+            GroupRecovery.Recovered recovered = GroupRecovery.stopped(configAlone(group), machine,
+                    snapshots, (resets, mark, hardState) -> {
+                        wal.mark(group, mark);
+                        wal.append(group, hardState, List.of());
+                        wal.force();
+                    }, wal.group(group));
+            HardState before = recovered.storage().initialState().hardState();
+            TailEnd end = TailEnd.read(recovered, wal.group(group), page -> {});
+            EntryId last = end.state().last();
+            long term = Math.max(before.term(), last.term()) + 1;
+            List<Entry> changes = entries(changes(end.state().confState(), self), term,
+                    last.index());
+
+            decision.record();
+            forgetLosses();
+            if (snapshots.newest(group).filter(file -> file.id().index() > last.index())
+                    .isPresent()) { // The old leader sent it, and this member never installed it.
+                snapshots.deleteBefore(group, Long.MAX_VALUE);
+                disk.syncDirectory(snapshotDirectory);
+            }
+            wal.append(group, new HardState(term, 0, last.index() + changes.size()), changes);
+            wal.force();
+            return end.uncommittedCount();
+        }
+    }
+
+    private GroupConfig configAlone(long group) {
+        return GroupConfig.builder(group, GroupStart.JOIN,
+                List.of(new Member(identity.memberId(), List.of()))).build();
+    }
+
+    private SnapshotStore openSnapshots() throws IOException {
+        return SnapshotStore.open(disk, snapshotDirectory, identity, 1);
+    }
+
+    /* A learner becomes a voter first, since no change may remove the last voter. */
+    private static List<ConfChange> changes(ConfState members, long self) throws IOException {
+        List<Long> all = Stream.of(members.voters(), members.learners(), members.learnersNext())
+                .flatMap(List::stream).toList();
+        if (!all.contains(self)) {
+            throw new IOException("the log of member %x ends without it among the members: %s"
+                    .formatted(self, members));
+        }
+        List<ConfChange> changes = new ArrayList<>();
+        if (members.isJoint()) {
+            changes.add(change(List.of()));
+        }
+        if (!members.voters().contains(self)) {
+            changes.add(change(List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, self))));
+        }
+        Stream.concat(all.stream(), members.votersOutgoing().stream()).distinct()
+                .filter(id -> id != self).forEach(id -> changes.add(
+                        change(List.of(new ConfChangeSingle(ConfChangeType.REMOVE_NODE, id)))));
+        return changes;
+    }
+
+    private static ConfChange change(List<ConfChangeSingle> steps) {
+        return new ConfChange.V2(ConfChangeTransition.AUTO, steps, Bytes.EMPTY);
+    }
+
+    private static List<Entry> entries(List<ConfChange> changes, long term, long lastIndex) {
+        List<Entry> entries = new ArrayList<>();
+        for (ConfChange change : changes) {
+            entries.add(new Entry(term, lastIndex + 1 + entries.size(), change.entryType(),
+                    ConfChangeCodec.encode(change)));
+        }
+        return entries;
+    }
+
+    /* The member's record may hold a loss, and only the old peers could end the recovery from it. */
+    private void forgetLosses() throws IOException {
+        disk.delete(walDirectory.resolve(MemberRecord.FILE));
+        disk.syncDirectory(walDirectory);
     }
 }

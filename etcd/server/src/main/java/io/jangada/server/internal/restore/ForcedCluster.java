@@ -4,7 +4,6 @@ package io.jangada.server.internal.restore;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RoomListener;
-import io.jangada.raftnode.internal.SoleVoter;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Applier;
@@ -64,7 +63,7 @@ public final class ForcedCluster {
         try {
             Quarantine.recorded(config.dataDir().resolve("member")).requireReliableState();
             StoredMember.state(config).close();
-            SoleVoter.requireLog(StoredMember.host(config, identity), DataDirectory.GROUP);
+            StoredMember.host(config, identity).requireLog(DataDirectory.GROUP);
         } catch (IOException | RuntimeException | LinkageError failed) {
             throw refusal(failed, config);
         }
@@ -92,7 +91,7 @@ public final class ForcedCluster {
         try (MvccStore store = open(directory.resolve("db"))) {
             EmptyState.begin(store, host.disk(), config.walDir(), host.identity(),
                     quarantine.isStateReplaced());
-            uncommittedCount = SoleVoter.make(host, WalConfig.DEFAULT, DataDirectory.GROUP,
+            uncommittedCount = host.makeSoleVoter(WalConfig.DEFAULT, DataDirectory.GROUP,
                     new Applier(store, identity.members(), new ApplyObserver() {}),
                     () -> decide(data));
         }
