@@ -121,7 +121,7 @@ Move(m, to) ==
 
 (* A fenced member may recover too. RecoveryPlanner refuses if it reaches a majority or a valid generation that runs. The model allows
    both, since any link may be cut. *)
-\* Class: RecoveryInPlace
+\* Class: DisasterRecovery
 Recover(m, survivors) ==
     LET before == IF "above" \in Guards THEN Max({Gen(m), Newest(known[m])}) ELSE Gen(m)
         gen == before + 1 + (IF "rank" \in Guards THEN Cardinality({v \in voters[m] : v < m}) ELSE 0)

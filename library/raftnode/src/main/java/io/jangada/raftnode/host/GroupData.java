@@ -19,6 +19,7 @@ import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -64,10 +65,19 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
                         .ofVoters(config.members().stream().map(Member::id).sorted().toList()));
         snapshots.deleteAll(group); // Left by an interrupted attempt.
         if (state != null) {
-            NewGroup.write(snapshots.store(), group, mark, state);
+            writeSnapshot(group, mark, state);
         }
         // A reset reserves room, so that the mark and the hard state share a batch.
         writeNow(group, true, mark, new HardState(first.term(), 0, mark.index()));
+    }
+
+    /** Writes {@code state} as the durable snapshot at {@code first}. */
+    void writeSnapshot(long group, SnapshotMark first, StateWriter state) throws IOException {
+        try (SnapshotWriter out = snapshots.store().begin(group, first.id(), first.confState(),
+                0)) {
+            state.writeTo(out);
+            out.commit();
+        }
     }
 
     /** Lets a member that gave up its data join again. It has lost what it acknowledged, and must have recorded that before. */

@@ -4,22 +4,18 @@ package io.jangada.raftnode.host;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.recovery.LossScope;
-import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.raftnode.state.Agreement;
-import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import java.io.IOException;
@@ -236,15 +232,9 @@ public final class LifeCycle {
                         "group " + group + " has begun on this host: call"
                                 + " start to continue it, or give the export another group number");
             }
-            SnapshotMark first = new NewGroup(config,
-                    new GuardedMachine<>(
-                            UnmarkedMachine.of(machine, host.settings.sessions(machine))),
-                    host.settings.standIn(machine),
-                    host.settings.identity(), host.snapshots, host.settings.random(), host.bursts)
-                    .firstSnapshot(export);
-            data.writeNow(group, false, first, new HardState(first.id().term(), 0, first.index()));
+            EntryId first = recovery(group).beginFrom(export, config, machine);
             RunningNode<R> node = launch(config, machine);
-            node.snapshots().agreement().save(first.id());
+            node.snapshots().agreement().save(first);
             return node;
         });
     }
@@ -254,7 +244,7 @@ public final class LifeCycle {
         long group = config.group();
         Agreement agreement = host.settings.sessionUse(group).check(machine,
                 host.settings.version(), data.stored(group), config.skippedEntries());
-        inPlace(group).maybeFinish(config, machine);
+        recovery(group).maybeFinish(config, machine);
         saveAddresses(config);
         boolean mayGoBack = Tombstone.of(data.stored(group)) != Tombstone.NONE
                 && !Generations.hasCampaigned(data.stored(group).hardState().term());
@@ -335,17 +325,17 @@ public final class LifeCycle {
         long group = plan.node().group().id();
         locked(group, () -> {
             if (groups.get(group) != plan.node()) {
-                throw RecoveryInPlace.outdated(group);
+                throw DisasterRecovery.outdated(group);
             }
             settle(group);
             plan.node().snapshots().agreement().save(plan.last());
-            inPlace(group).decide(plan);
+            recovery(group).decide(plan);
             return true;
         });
     }
 
-    private RecoveryInPlace inPlace(long group) {
-        return new RecoveryInPlace(host, data, data.stored(group));
+    private DisasterRecovery recovery(long group) {
+        return new DisasterRecovery(host, data, data.stored(group));
     }
 
     public void discard(long group) throws IOException {
