@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.loops.GuardedMachine;
+import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionSetup;

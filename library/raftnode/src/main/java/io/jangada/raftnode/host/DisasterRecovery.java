@@ -12,11 +12,10 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
-import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
-import io.jangada.raftnode.sessions.UnmarkedMachine;
+import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.StoredGroup;
 import java.io.BufferedInputStream;
@@ -120,7 +119,7 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
      * @return the position of the first snapshot
      */
     EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine) throws IOException {
-        StateMachine<?> guarded = new GuardedMachine<>(UnmarkedMachine.of(machine, host.settings.sessions(machine)));
+        StateMachine<?> guarded = GuardedMachine.of(machine, host.settings.sessions(machine));
         UnaryOperator<Entry> standIn = host.settings.standIn(machine);
         if (config.members().size() > 1) {
             throw new IllegalArgumentException("a group begins from an export with one member, not "

@@ -28,7 +28,6 @@ import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.peers.GroupPeers;
@@ -41,8 +40,8 @@ import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSetup;
-import io.jangada.raftnode.sessions.UnmarkedMachine;
 import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Agreement;
@@ -124,7 +123,7 @@ public final class RunningNode<R> {
         RandomGenerator random = host.settings.random();
         SessionSetup setup = host.settings.sessions(machine);
         // An observer or a state machine may start a group, so this may be a shared thread.
-        StateMachine<R> guarded = new GuardedMachine<>(UnmarkedMachine.of(machine, setup));
+        StateMachine<R> guarded = GuardedMachine.of(machine, setup);
 
         // What the disk has.
         peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
  * Clears the interrupt flag that the application's code leaves on a shared thread. With the flag
  * set, a thread cannot sleep, and its next call of a {@code FileChannel} closes that channel.
  *
- * <p>The host reaches state machines through {@link GuardedMachine}, stages and queries through {@link GuardedFuture}, and observers,
+ * <p>The host reaches state machines through {@code GuardedMachine}, stages and queries through {@link GuardedFuture}, and observers,
  * metrics and answerers through {@link #clearAfter}. {@link ThreadEventLoop} also clears the flag after each task.
  *
  * <p>Nothing stops a shared thread by an interrupt, so its flag carries no request. The flag of any

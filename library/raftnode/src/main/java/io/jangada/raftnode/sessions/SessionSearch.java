@@ -2,7 +2,6 @@
 package io.jangada.raftnode.sessions;
 
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.loops.GuardedMachine;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

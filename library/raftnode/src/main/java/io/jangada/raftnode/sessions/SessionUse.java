@@ -6,7 +6,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.loops.GuardedMachine;
 import io.jangada.raftnode.protocol.internal.CommandForm;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;

@@ -18,6 +18,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.ThreadEventLoops;
 import io.jangada.raftnode.apply.OneByOne;
+import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.trace.Instruments;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
