@@ -7,8 +7,10 @@ import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.ApplyResult;
@@ -17,14 +19,24 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.trace.RequestTrace.Way;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member, as the services see it. They look up its parts here, and pass proposals and linearizable reads to its Raft group.
  * Thread-safe; no method blocks.
  */
 public final class LocalMember {
+    /** The limit for committed entries that are not applied yet (etcd: maxGapBetweenApplyAndCommitIndex). */
+    private static final long APPLY_GAP_MAX = 5_000;
+    /** The same limit for requests with priority (etcd: the gate PriorityRequest). */
+    private static final long PRIORITY_APPLY_GAP_MAX = 10_000;
+    /** A standby gets the largest request of its source in a wrapping. The group's entries have this much room. */
+    private static final int STANDBY_EXTRA_BYTES = 32 << 10;
+
     private final ServerConfig config;
     private final long clusterId;
     private final long memberId;
@@ -34,8 +46,15 @@ public final class LocalMember {
     private final Clock clock;
     private final Executor readers;
     private final Executor shortReaders;
-    private final Proposer proposer;
+    private final Retries retries;
+    private final RequestTracer tracer;
+    private final Backlog usual;
+    private final Backlog withPriority = new Backlog(PRIORITY_APPLY_GAP_MAX, Long.MAX_VALUE);
     private final ReadPermits permits;
+
+    /** A request on its way into the log. It arrived in {@code term}, at {@code begunNanos}. */
+    private record Proposal(Bytes command, long term, long begunNanos, Caller caller,
+            RequestTrace trace, Backlog backlog) {}
 
     /** Receives the outcome of a proposal. A loop calls one of the methods, once; they must not block it. */
     public interface Answer {
@@ -81,9 +100,11 @@ public final class LocalMember {
         this.clock = clock;
         this.readers = readers;
         this.shortReaders = shortReaders;
-        RequestTracer tracer = new RequestTracer(clock, config.limits().warningRequestDuration());
-        this.proposer = new Proposer(node, clock, new Retries(config, loop, clock), tracer,
-                config.maxRequestBytes(), sizes.pendingWritesBytes());
+        this.tracer = new RequestTracer(clock, config.limits().warningRequestDuration());
+        this.retries = new Retries(config, loop, clock);
+        // The two lanes for writes have pendingWritesBytes together, and each may exceed its part by one request.
+        this.usual = new Backlog(APPLY_GAP_MAX,
+                2 * sizes.pendingWritesBytes() + config.maxRequestBytes());
         this.permits = new ReadPermits(clock, tracer);
     }
 
@@ -179,9 +200,76 @@ public final class LocalMember {
         propose(Caller.current(), request, answer);
     }
 
-    /** Proposes {@code request} for {@code caller}: the caller of an earlier request, or {@link Caller#MEMBER}. */
+    /**
+     * Proposes {@code request} for {@code caller}: the caller of an earlier request, or {@link Caller#MEMBER}. Refuses it if it is too large,
+     * or if too many proposals have no result yet.
+     */
     public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
-        proposer.propose(caller, request, answer);
+        RaftStatus status = node.status();
+        Backlog backlog = hasPriority(caller, request) ? withPriority : usual;
+        if (backlog.isFull(status.commit() - status.applied())) {
+            answer.failed(EtcdError.TOO_MANY_REQUESTS);
+            return;
+        }
+        byte[] encoded = caller.equals(Caller.ANONYMOUS)
+                ? request.toByteArray()
+                : request.toBuilder().setHeader(caller.header()).build().toByteArray();
+        int extraBytes = request.hasStandby() ? STANDBY_EXTRA_BYTES : 0;
+        if (encoded.length - extraBytes > config.maxRequestBytes()) {
+            answer.failed(EtcdError.REQUEST_TOO_LARGE);
+            return;
+        }
+        backlog.add(encoded.length);
+        long now = clock.nanos();
+        RequestTrace trace = tracer.begin(Way.PROPOSAL, caller, now);
+        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace, backlog),
+                answer);
+    }
+
+    /**
+     * Whether {@code request} is accepted even under load: it frees space, ends leases or lowers an alarm, or a member itself proposes it.
+     */
+    static boolean hasPriority(Caller caller, InternalRaftRequest request) {
+        return caller.equals(Caller.MEMBER) || request.hasLeaseRevoke() || request.hasAlarm()
+                || request.hasCompaction();
+    }
+
+    private void attempt(Proposal proposal, Answer answer) {
+        var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
+            proposal.backlog().remove(proposal.command().size(), result);
+            Answer traced = RequestTracer.carry(endTrace(proposal, result), answer);
+            if (failure != null) {
+                traced.failed(EtcdError.STOPPED);
+                return;
+            }
+            switch (result) {
+                case ProposalResult.Applied<ApplyResult> applied ->
+                    answer(applied.result(), traced);
+                case ProposalResult.Refused<ApplyResult> refused -> {
+                    if (retries.maybeReserve(refused.reason(), traced, proposal.begunNanos())) {
+                        proposal.backlog().add(proposal.command().size());
+                        retries.schedule(answer, proposal.begunNanos(),
+                                once -> attempt(proposal, once));
+                    }
+                }
+                case ProposalResult.Unknown<ApplyResult> unknown -> traced.failed(
+                        GroupErrors.unknown(unknown.cause(), proposal.term(), node.status()));
+            }
+        });
+    }
+
+    private RequestTrace endTrace(Proposal proposal, @Nullable ProposalResult<?> result) {
+        long index = result instanceof ProposalResult.Applied<?> applied ? applied.id().index() : 0;
+        return tracer.end(proposal.trace(), Way.PROPOSAL, proposal.caller(), proposal.begunNanos(),
+                index);
+    }
+
+    private static void answer(ApplyResult result, Answer answer) {
+        switch (result) {
+            case ApplyResult.Done(MessageLite response, long revision) ->
+                answer.done(response, revision);
+            case ApplyResult.Rejected(EtcdError error) -> answer.failed(error);
+        }
     }
 
     /** The number of calls of {@link #readIndex} that were refused. */

@@ -23,11 +23,11 @@ class PriorityTest {
                 .isTrue();
         assertThat(of(request.clone().setCompaction(CompactionRequest.getDefaultInstance())))
                 .isTrue();
-        assertThat(Proposer.hasPriority(Caller.MEMBER, InternalRaftRequest.newBuilder()
+        assertThat(LocalMember.hasPriority(Caller.MEMBER, InternalRaftRequest.newBuilder()
                 .setPut(PutRequest.getDefaultInstance()).build())).isTrue();
     }
 
     private static boolean of(InternalRaftRequest.Builder request) {
-        return Proposer.hasPriority(Caller.ANONYMOUS, request.build());
+        return LocalMember.hasPriority(Caller.ANONYMOUS, request.build());
     }
 }
