@@ -12,6 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.server.calls.internal.WholeAnswers;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -26,11 +27,11 @@ import java.util.function.LongConsumer;
  * 31). gRPC writes only complete messages. So a service answers with a small <em>placeholder</em> instead. It has a secret of this process
  * and a number, so no other message looks like it. The client port finds the placeholder among the frames that gRPC writes, and replaces it
  * by the answer with that number. Thread-safe.
+ *
+ * @deprecated open the port with {@code ClientPortNegotiator.listen}, and create the services without this class
  */
+@Deprecated
 public final class LongAnswers {
-    private static final Context.Key<Boolean> WITHOUT_PORT = Context.key("jangada-without-port");
-    private static final Metadata.Key<String> TOO_LONG = Metadata.Key.of("jangada-too-long",
-            Metadata.ASCII_STRING_MARSHALLER);
     /** The last field number that protobuf allows: no message of the API uses it. */
     private static final int FIELD = 536_870_911;
     private static final int SECRET_BYTES = 16;
@@ -63,7 +64,7 @@ public final class LongAnswers {
             @Override
             public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call,
                     Metadata headers, ServerCallHandler<A, B> next) {
-                return Contexts.interceptCall(Context.current().withValue(WITHOUT_PORT, true), call,
+                return Contexts.interceptCall(Context.current().withValue(WholeAnswers.WITHOUT_PORT, true), call,
                         headers, next);
             }
         };
@@ -71,19 +72,17 @@ public final class LongAnswers {
 
     /** Whether the call that this thread serves came through a client port. */
     public static boolean arePossible() {
-        return WITHOUT_PORT.get() == null;
+        return WholeAnswers.WITHOUT_PORT.get() == null;
     }
 
     /** The refusal of a call without a client port whose answer is too long for memory. */
     public static StatusRuntimeException tooLong(Status refusal) {
-        Metadata trailers = new Metadata();
-        trailers.put(TOO_LONG, "");
-        return refusal.asRuntimeException(trailers);
+        return WholeAnswers.tooLong(refusal);
     }
 
     /** Whether {@link #tooLong} refused the call that ended with {@code trailers}. */
     public static boolean isTooLong(Metadata trailers) {
-        return trailers.containsKey(TOO_LONG);
+        return trailers.containsKey(WholeAnswers.TOO_LONG);
     }
 
     /** Registers {@code answer} and returns a placeholder for it. When the call is over, the caller must {@link #forget} the placeholder. */

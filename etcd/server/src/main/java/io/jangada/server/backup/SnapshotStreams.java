@@ -6,6 +6,7 @@ import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.compat.Placeholders;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -26,21 +27,32 @@ public final class SnapshotStreams implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
 
     private final LocalMember member;
-    private final LongAnswers answers;
+    private final AnswerStream.Source streams;
     private final Set<SnapshotStream> open = new HashSet<>();
     private final Queue<SnapshotStream> waiting = new ArrayDeque<>();
     private final ScheduledThreadPoolExecutor threads;
     /** The closing thread writes it; the backup threads read it. */
     private volatile boolean closed;
 
+    /** The backups of {@code member}, for calls that come through its client ports. Creates the threads only when there is work. */
+    public SnapshotStreams(LocalMember member) {
+        this(member, AnswerStream::ofTransport);
+    }
+
     /**
-     * The backups of {@code member}. Creates the threads only when there is work.
+     * The backups of {@code member}, behind gRPC's own server.
      *
      * @param answers makes the client ports reset streams whose clients do not read
+     * @deprecated use {@link #SnapshotStreams(LocalMember)}
      */
+    @Deprecated
     public SnapshotStreams(LocalMember member, LongAnswers answers) {
+        this(member, new Placeholders(answers));
+    }
+
+    private SnapshotStreams(LocalMember member, AnswerStream.Source streams) {
         this.member = member;
-        this.answers = answers;
+        this.streams = streams;
         this.threads = new ScheduledThreadPoolExecutor(OPEN_MAX, // Each backup has one task at a time, and one check of its client.
                 Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0)
                         .factory());
@@ -52,7 +64,7 @@ public final class SnapshotStreams implements AutoCloseable {
     /** Starts a backup when it is its turn. Must be called while the call starts. Does not block. */
     public void start(ServerCallStreamObserver<SnapshotResponse> out) {
         SnapshotStream added = new SnapshotStream(this, out,
-                new AnswerStream<>(answers, out, SnapshotResponse.getDefaultInstance())::reset);
+                streams.of(out, SnapshotResponse.getDefaultInstance())::reset);
         added.start();
         if (!admit(added)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());

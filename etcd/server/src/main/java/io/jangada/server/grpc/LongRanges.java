@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.compat.Placeholders;
 import io.jangada.server.member.LocalMember;
 import java.util.HashSet;
 import java.util.List;
@@ -15,20 +16,30 @@ import java.util.concurrent.TimeUnit;
 public final class LongRanges implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final LongAnswers answers;
+    private final AnswerStream.Source streams;
     private final Set<PartedAnswer<?>> open = new HashSet<>();
     private boolean isClosed;
 
-    /** Long ranges of {@code member}. Behind gRPC's own server, they go through {@code answers}. */
+    /** Long ranges for calls that come through a member's client port. */
+    public LongRanges() {
+        this.streams = AnswerStream::ofTransport;
+    }
+
+    /**
+     * Long ranges of {@code member}. Behind gRPC's own server, they go through {@code answers}.
+     *
+     * @deprecated use {@link #LongRanges()}
+     */
+    @Deprecated
     public LongRanges(LocalMember member, LongAnswers answers) {
-        this.answers = answers;
+        this.streams = new Placeholders(answers);
     }
 
     /** Sends the response to {@code read}, which has the type of {@code empty}. It takes over the turn in {@code memory}. */
     <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory,
             T empty) {
         PartedAnswer<T> answer = new PartedAnswer<>(this, call, read, memory,
-                call.inContext(() -> new AnswerStream<>(answers, call.out(), empty)));
+                call.inContext(() -> streams.of(call.out(), empty)));
         if (maybeAdd(answer)) {
             answer.begin();
         } else {

@@ -31,7 +31,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     private final ScheduledCall<T> call;
     private final LongRead read;
     private final ResponseMemory memory;
-    private final AnswerStream<T> stream;
+    private final AnswerStream stream;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable ReadView view;
     private LongRead.@Nullable Plan plan;
@@ -40,7 +40,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     private volatile boolean isReleased;
 
     PartedAnswer(LongRanges all, ScheduledCall<T> call, LongRead read, ResponseMemory memory,
-            AnswerStream<T> stream) {
+            AnswerStream stream) {
         this.all = all;
         this.call = call;
         this.read = read;

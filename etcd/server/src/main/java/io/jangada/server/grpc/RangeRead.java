@@ -9,10 +9,10 @@ import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.mvcc.KeyValue;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.Listing;
 import io.jangada.server.apply.RangeReader;
+import io.jangada.server.calls.internal.WholeAnswers;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
@@ -52,7 +52,7 @@ record RangeRead(LocalMember member, PageCounts counts,
 
     @Override
     public StatusRuntimeException tooLarge() {
-        return LongAnswers.tooLong(EtcdError.TOO_MANY_REQUESTS.status());
+        return WholeAnswers.tooLong(EtcdError.TOO_MANY_REQUESTS.status());
     }
 
     @Override

@@ -4,8 +4,8 @@ package io.jangada.server.grpc;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.calls.internal.WholeAnswers;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
@@ -48,7 +48,8 @@ record ScheduledCall<T>(LocalMember member, Context context, Executor loop, Stre
 
     /** Whether the transport can send a response in parts. */
     boolean takesParts() {
-        return out instanceof ServerCallStreamObserver<T> && inContext(LongAnswers::arePossible);
+        return out instanceof ServerCallStreamObserver<T>
+                && WholeAnswers.WITHOUT_PORT.get(context) == null;
     }
 
     <V> V inContext(Supplier<V> work) {

@@ -14,7 +14,6 @@ import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.RangeResult;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.KvMessages;
 import io.jangada.server.apply.RangeReader;
@@ -23,6 +22,7 @@ import io.jangada.server.apply.TxnReader;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.calls.internal.WholeAnswers;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
 
     @Override
     public StatusRuntimeException tooLarge() {
-        return LongAnswers.tooLong(EtcdError.REQUEST_TOO_LARGE.status());
+        return WholeAnswers.tooLong(EtcdError.REQUEST_TOO_LARGE.status());
     }
 
     @Override

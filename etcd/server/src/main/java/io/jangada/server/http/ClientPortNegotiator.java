@@ -8,9 +8,9 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.answer.internal.LongAnswerWriter;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.compat.LongAnswerWriter;
 import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.internal.transport.Services;
 import io.netty.buffer.ByteBuf;
@@ -19,6 +19,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpScheme;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * ignores the client's ALPN. An HTTP/2 connection that arrives before the member serves gets no answer until then. So its client does not
  * count as connected, and tries another member. Immutable.
  *
- * <p>A member opens its ports with {@link #listen}. A program may also give this class to gRPC's own server, as its negotiator.
+ * <p>A member opens its ports with {@link #listen}. Its use as the negotiator of gRPC's own server is deprecated.
  */
 public final class ClientPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The first four bytes of every HTTP/2 connection. No method of HTTP/1.1 begins with them. */
@@ -61,17 +62,22 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     private final ConnectionLimit limit;
     private final int streamsMax;
     private final Duration stallTimeout;
-    private final LongAnswers answers;
+    private final Splicing splicing;
     private final GatedRegistry services;
     private final HeaderMemory headers;
 
+    /** Lets a connection of gRPC's own server send long answers. */
+    private interface Splicing {
+        void addTo(ChannelPipeline pipeline, CountedWindows windows);
+    }
+
     private ClientPortNegotiator(@Nullable HttpPipeline http,
             @Nullable UnaryOperator<ChannelHandler> tls,
-            ConnectionLimit limit, int streamsMax, Duration stallTimeout, LongAnswers answers,
+            ConnectionLimit limit, int streamsMax, Duration stallTimeout, Splicing splicing,
             GatedRegistry services, HeaderMemory headers) {
         this.headers = headers;
         this.services = services;
-        this.answers = answers;
+        this.splicing = splicing;
         this.http = http;
         this.tls = tls;
         this.limit = limit;
@@ -85,24 +91,37 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
      * @param limit counts its connections
      * @param streamsMax the maximum number of open streams of a connection
      * @param stallTimeout an answer that the client does not read is ended after this time; 0 for never
-     * @param answers the long answers that the services announce
      * @param services the services, once they are available
      */
     public static ClientPortNegotiator grpc(ConnectionLimit limit, int streamsMax,
+            Duration stallTimeout, GatedRegistry services) {
+        return new ClientPortNegotiator(null, null, limit, streamsMax, stallTimeout,
+                (pipeline, windows) -> {}, services, new HeaderMemory());
+    }
+
+    /**
+     * A port for gRPC only, without TLS. In gRPC's own server, it sends the long {@code answers} that the services announce.
+     *
+     * @deprecated call {@link #grpc(ConnectionLimit, int, Duration, GatedRegistry)} and {@link #listen}
+     */
+    @Deprecated
+    public static ClientPortNegotiator grpc(ConnectionLimit limit, int streamsMax,
             Duration stallTimeout, LongAnswers answers, GatedRegistry services) {
-        return new ClientPortNegotiator(null, null, limit, streamsMax, stallTimeout, answers,
+        Splicing splicing = (pipeline, windows) -> LongAnswerWriter.addTo(pipeline,
+                windows.encoder(), answers, windows::watch);
+        return new ClientPortNegotiator(null, null, limit, streamsMax, stallTimeout, splicing,
                 services, new HeaderMemory());
     }
 
     /** The same port. Its long headers count for {@code value}, which other ports may share. */
     public ClientPortNegotiator withHeaders(HeaderMemory value) {
-        return new ClientPortNegotiator(http, tls, limit, streamsMax, stallTimeout, answers,
+        return new ClientPortNegotiator(http, tls, limit, streamsMax, stallTimeout, splicing,
                 services, value);
     }
 
     /** The same port, where {@code value} serves HTTP/1.1 connections. */
     public ClientPortNegotiator withHttp(HttpPipeline value) {
-        return new ClientPortNegotiator(value, tls, limit, streamsMax, stallTimeout, answers,
+        return new ClientPortNegotiator(value, tls, limit, streamsMax, stallTimeout, splicing,
                 services, headers);
     }
 
@@ -117,7 +136,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     }
 
     private ClientPortNegotiator behind(UnaryOperator<ChannelHandler> opening) {
-        return new ClientPortNegotiator(http, opening, limit, streamsMax, stallTimeout, answers,
+        return new ClientPortNegotiator(http, opening, limit, streamsMax, stallTimeout, splicing,
                 services, headers);
     }
 
@@ -170,11 +189,18 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
         return tls == null ? HttpScheme.HTTP.name() : HttpScheme.HTTPS.name();
     }
 
+    /**
+     * The handler for a new connection of gRPC's own server.
+     *
+     * @deprecated open the port with {@link #listen}
+     */
+    @Deprecated
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
         return new Gate(opening(context -> addGrpcsHandler(context, handler)));
     }
 
+    @Deprecated
     private void addGrpcsHandler(ChannelHandlerContext context,
             GrpcHttp2ConnectionHandler handler) {
         context.pipeline()
@@ -184,7 +210,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
         CountedWindows windows = CountedWindows.of(handler.encoder());
         context.pipeline().addBefore(context.name(), null,
                 new StalledClients(windows, stallTimeout));
-        LongAnswerWriter.addTo(context.pipeline(), handler.encoder(), answers, windows::watch);
+        splicing.addTo(context.pipeline(), windows);
         if (http != null) {
             Http2Requests.addTo(handler, windows, http);
         }
@@ -192,6 +218,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
     }
 
     /** Replaces itself by the handler of the protocol, if the connection limit allows this connection. */
+    @Deprecated
     private final class Gate extends ChannelInboundHandlerAdapter {
         private final ChannelHandler protocol;
 

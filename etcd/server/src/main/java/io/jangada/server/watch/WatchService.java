@@ -28,15 +28,25 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
      * @param hub the source of events
      * @param loop the loop of {@code hub}
      * @param access checks the permissions of each client
-     * @param answers is not used
      */
-    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access,
-            LongAnswers answers) {
+    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access) {
         this.member = member;
         this.hub = hub;
         this.loop = loop;
         this.access = access;
         notifyLater();
+    }
+
+    /**
+     * Serves {@code member}, and ignores {@code answers}.
+     *
+     * @deprecated use the constructor without {@code answers}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access,
+            LongAnswers answers) {
+        this(member, hub, loop, access);
     }
 
     /*

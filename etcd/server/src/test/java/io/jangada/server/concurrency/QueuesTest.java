@@ -25,7 +25,6 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.AskResult;
 import io.jangada.server.StreamClient;
 import io.jangada.server.VirtualMember;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessGuard;
@@ -40,7 +39,6 @@ import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +69,7 @@ class QueuesTest {
                 new SplittableRandom(1));
         AccessGuard access = new AccessGuard(auth, store, tokens,
                 (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
-        ranges = new LongRanges(member, new LongAnswers(new SecureRandom(), bytes -> {}));
+        ranges = new LongRanges();
         Quota quota = new Quota(member);
         LeaderDesk desk = new LeaderDesk(member,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock()),

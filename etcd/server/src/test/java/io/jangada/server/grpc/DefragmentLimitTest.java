@@ -10,12 +10,10 @@ import io.jangada.api.etcd.DefragmentResponse;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -32,8 +30,7 @@ class DefragmentLimitTest {
         MvccStore store = MvccStore.open(new MemoryBackend());
         LocalMember member = new VirtualMember().start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}));
-        try (var backups = new SnapshotStreams(member,
-                new LongAnswers(new SecureRandom(), bytes -> {}))) {
+        try (var backups = new SnapshotStreams(member)) {
             var service = new MaintenanceService(member, backups);
             List<CompletableFuture<Status>> accepted = Stream.generate(() -> defragment(service))
                     .limit(1 + WAITING_MAX).toList();

@@ -15,7 +15,6 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.AskResult;
 import io.jangada.server.VirtualMember;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessGuard;
@@ -26,7 +25,6 @@ import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -55,7 +53,7 @@ class FailedReadTest {
 
     private KvService kv() {
         return new KvService(member, new Quota(member),
-                new LongRanges(member, new LongAnswers(new SecureRandom(), bytes -> {})),
+                new LongRanges(),
                 new AccessGuard(auth, store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),

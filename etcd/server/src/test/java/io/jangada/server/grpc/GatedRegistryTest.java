@@ -19,9 +19,9 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.http.ClientPortNegotiator;
 import io.jangada.server.http.ConnectionLimit;
+import io.jangada.server.internal.compat.Placeholders;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.io.IOException;
@@ -40,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests clients that connect before the member is ready. */
+@SuppressWarnings("deprecation") // The use in gRPC's own server is deprecated, but released: it has to keep working.
 class GatedRegistryTest {
     /** An empty HTTP/2 SETTINGS frame. */
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
@@ -139,7 +140,7 @@ class GatedRegistryTest {
         registry.open(List.of(new KVGrpc.KVImplBase() {
             @Override
             public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-                new AnswerStream<>(answers, out, RangeResponse.getDefaultInstance())
+                new Placeholders(answers).of(out, RangeResponse.getDefaultInstance())
                         .complete(new LongAnswer() {
                             @Override
                             public int bytes() {

@@ -10,7 +10,6 @@ import io.jangada.mvcc.KeyRange;
 import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.server.StreamClient;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
@@ -19,7 +18,6 @@ import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.internal.OneVoter;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -52,7 +50,7 @@ class LaggingAdmissionTest {
                 one.member.node(),
                 one.member.loop(), one.virtual.loops().clock(), Runnable::run);
         return new KvService(member, new Quota(member),
-                new LongRanges(member, new LongAnswers(new SecureRandom(), bytes -> {})),
+                new LongRanges(),
                 new AccessGuard(new AuthStore(), one.store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),

@@ -13,7 +13,6 @@ import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.AskResult;
 import io.jangada.server.VirtualMember;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
@@ -35,7 +34,6 @@ import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +67,7 @@ final class ScheduledMember {
                 new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
                 member::readIndex, call -> Optional.empty());
         Quota quota = new Quota(member);
-        ranges = new LongRanges(member, new LongAnswers(new SecureRandom(), bytes -> {}));
+        ranges = new LongRanges();
         kv = new KvService(member, quota, ranges, access);
         LeaderDesk desk = new LeaderDesk(member,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock()),

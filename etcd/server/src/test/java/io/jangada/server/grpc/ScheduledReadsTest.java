@@ -17,12 +17,10 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -216,8 +214,7 @@ class ScheduledReadsTest {
 
     @Test
     void hashWaitsForALongReader() {
-        try (SnapshotStreams backups = new SnapshotStreams(one.member,
-                new LongAnswers(new SecureRandom(), bytes -> {}))) {
+        try (SnapshotStreams backups = new SnapshotStreams(one.member)) {
             Turn occupied = one.occupy(Lane.LONG_READS);
             var hash = one.call("a", new MaintenanceService(one.member, backups)::hashKV,
                     HashKVRequest.getDefaultInstance());

@@ -7,7 +7,6 @@ import io.grpc.testing.integration.AbstractInteropTest;
 import io.grpc.testing.integration.TestServiceImpl;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.server.OneMember;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.internal.transport.Services;
 import io.netty.channel.EventLoopGroup;
@@ -17,7 +16,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -59,8 +57,7 @@ class GrpcInteropTest {
         GatedRegistry registry = new GatedRegistry();
         registry.open(List.of(new TestServiceImpl(timers)), TestServiceImpl.interceptors());
         port = ClientPortNegotiator
-                .grpc(new ConnectionLimit(10), 100, Duration.ZERO,
-                        new LongAnswers(new SecureRandom(), sent -> {}), registry)
+                .grpc(new ConnectionLimit(10), 100, Duration.ZERO, registry)
                 .listen(loops,
                         NettyLoops.usesEpoll()
                                 ? EpollServerSocketChannel.class

@@ -7,7 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.answer.internal.LongAnswerWriter;
+import io.jangada.server.internal.compat.LongAnswerWriter;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.buffer.Unpooled;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests answers that wait for a client to read them, on one HTTP/2 connection, in virtual time. */
+@SuppressWarnings("deprecation") // The splicing is deprecated, but released: it has to keep working.
 class StalledClientsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -2,31 +2,20 @@
 package io.jangada.server.answer.internal;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.LongAnswers;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a service can do with its client's stream beyond gRPC's API: send a long answer, and reset the stream. Create it while the call
  * starts. Thread-safe, as far as the observer is.
- *
- * <p>A program may have put the released services behind gRPC's own server. There, both need the placeholders of {@link LongAnswers}.
  */
-public final class AnswerStream<T extends Message> {
+public interface AnswerStream {
     /** The transport of the call that this thread serves; none if the call does not come through a member's client port. */
-    public static final Context.Key<Transport> TRANSPORT = Context.key("jangada-transport");
-
-    private final Context call = Context.current();
-    private final @Nullable Transport transport = TRANSPORT.get();
-    private final LongAnswers placeholders;
-    private final StreamObserver<T> out;
-    private final T empty;
+    Context.Key<Transport> TRANSPORT = Context.key("jangada-transport");
 
     /** One stream of a client port. For the thread that answers. */
-    public interface Transport {
+    interface Transport {
         /** If the call sends its only message, the client gets {@code answer} instead. */
         void replaceMessage(LongAnswer answer);
 
@@ -34,37 +23,33 @@ public final class AnswerStream<T extends Message> {
         void reset();
     }
 
-    /** The stream behind {@code out}, whose messages have the type of {@code empty}. */
-    public AnswerStream(LongAnswers placeholders, StreamObserver<T> out, T empty) {
-        this.placeholders = placeholders;
-        this.out = out;
-        this.empty = empty;
+    /** Finds the stream of the call that this thread serves. */
+    interface Source {
+        /** The stream behind {@code out}, whose messages have the type of {@code empty}. */
+        <T extends Message> AnswerStream of(StreamObserver<T> out, T empty);
     }
 
     /** Completes the call with {@code answer}. The guards see an empty message, and may still refuse it. */
-    public void complete(LongAnswer answer) {
-        if (transport != null) {
-            transport.replaceMessage(answer);
-            out.onNext(empty);
-        } else {
-            LongAnswers.Note placeholder = placeholders.announce(answer);
-            call.addListener(over -> placeholders.forget(placeholder.number()), Runnable::run);
-            sendPlaceholder(placeholder.message().getUnknownFields());
-        }
-        out.onCompleted();
-    }
+    void complete(LongAnswer answer);
 
     /** Drops the messages that wait for the client; a normal end would wait behind them. */
-    public void reset() {
-        if (transport != null) {
-            transport.reset();
-        } else {
-            call.run(() -> placeholders.reset().ifPresent(this::sendPlaceholder));
-        }
-    }
+    void reset();
 
-    @SuppressWarnings("unchecked") // A message's builder builds its own type.
-    private void sendPlaceholder(UnknownFieldSet fields) {
-        out.onNext((T) empty.toBuilder().setUnknownFields(fields).build());
+    /** The {@link Source} for calls that have a {@link #TRANSPORT}. */
+    static <T extends Message> AnswerStream ofTransport(StreamObserver<T> out, T empty) {
+        Context call = Context.current();
+        return new AnswerStream() {
+            @Override
+            public void complete(LongAnswer answer) {
+                TRANSPORT.get(call).replaceMessage(answer);
+                out.onNext(empty);
+                out.onCompleted();
+            }
+
+            @Override
+            public void reset() {
+                TRANSPORT.get(call).reset();
+            }
+        };
     }
 }

@@ -36,12 +36,12 @@ public abstract class ForwardingFlow implements Http2RemoteFlowController {
     }
 
     /** The connection's encoder. */
-    protected final Http2ConnectionEncoder encoder() {
+    public final Http2ConnectionEncoder encoder() {
         return encoder;
     }
 
     /** Writes a frame that resets {@code stream}. Does not flush. */
-    protected final void writeReset(Http2Stream stream) {
+    public final void writeReset(Http2Stream stream) {
         var ignored = encoder.writeRstStream(channelHandlerContext(), stream.id(),
                 Http2Error.INTERNAL_ERROR.code(), channelHandlerContext().newPromise());
     }

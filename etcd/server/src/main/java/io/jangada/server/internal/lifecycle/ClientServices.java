@@ -6,7 +6,6 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.CertificateUser;
@@ -73,7 +72,6 @@ final class ClientServices implements AutoCloseable {
      * @param leader answers questions that only the leader can answer
      * @param corrupt stops a member with a CORRUPT alarm from serving
      * @param standby refuses some calls while the cluster is a standby
-     * @param answers only gRPC's own server would use them
      * @param corruption has the hashes of compacted history
      * @param peers asks the other members
      * @param traces the timelines of requests
@@ -83,7 +81,7 @@ final class ClientServices implements AutoCloseable {
      * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
-            CorruptGuard corrupt, StandbyGuard standby, LongAnswers answers,
+            CorruptGuard corrupt, StandbyGuard standby,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
@@ -94,13 +92,13 @@ final class ClientServices implements AutoCloseable {
         AuthStore auth = parts.auth();
         ServerConfig config = member.config();
         passwords = new Passwords(config.auth().bcryptCost(), clock::nanos);
-        snapshots = new SnapshotStreams(member, parts.answers());
+        snapshots = new SnapshotStreams(member);
         Authentication authentication = new Authentication(member, auth, passwords,
                 parts.tokens());
         Quota quota = new Quota(member);
         LeaseService lease = new LeaseService(member, quota, new SecureRandom(),
                 parts.leader());
-        ranges = new LongRanges(member, parts.answers());
+        ranges = new LongRanges();
         access = new AccessGuard(auth, member.store(), parts.tokens(),
                 member::readIndex,
                 config.tls().users() == TlsConfig.CertificateUse.USER
@@ -108,7 +106,7 @@ final class ClientServices implements AutoCloseable {
                         : call -> Optional.empty());
         KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
         EventLoop watches = new RequestLoop(threads.watchLoop());
-        watch = new WatchService(member, hub, watches, access, parts.answers());
+        watch = new WatchService(member, hub, watches, access);
         auth.onChange(watch::lookAgain);
         auth.onChange(() -> threads.serverLoop().execute(access::lookAgain));
         QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);

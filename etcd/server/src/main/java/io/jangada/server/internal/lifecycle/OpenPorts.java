@@ -3,7 +3,6 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.StartException;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TlsConfig;
@@ -17,7 +16,6 @@ import io.jangada.server.internal.ports.Listening;
 import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.metrics.ServerMetrics;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -25,7 +23,7 @@ import java.util.Optional;
  * ports come first, so that a member whose port is in use writes no data. For the starting thread.
  */
 record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Console console,
-        LongAnswers answers, ClientChannels channels) {
+        ClientChannels channels) {
 
     /** Opens the client ports, and checks that the peer ports are free. */
     static OpenPorts open(SharedParts shared) throws StartException, IOException {
@@ -37,18 +35,16 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         ServerMetrics metrics = shared.metrics();
         GatedRegistry registry = new GatedRegistry();
         Console console = new Console(config.http(), metrics);
-        LongAnswers answers = new LongAnswers(new SecureRandom(), metrics::sent);
         HttpSite site = new HttpSite(config, shared.options(), shared.member(), metrics,
                 new LocalChannel(registry, metrics.grpc()),
                 Optional.of(console).filter(Console::isOn));
         ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(),
                 config.tls().users() == TlsConfig.CertificateUse.USER);
         ClientPorts clients = shared.teardown().own(new ClientPorts(config,
-                shared.threads().clientLoops(), registry, metrics.grpc(), site, answers, tls,
-                channels));
+                shared.threads().clientLoops(), registry, metrics.grpc(), site, tls, channels));
         clients.open();
         shared.teardown().beginWith(clients::leave);
-        return new OpenPorts(clients, registry, site, console, answers, channels);
+        return new OpenPorts(clients, registry, site, console, channels);
     }
 
     private static void checkPeerPorts(ServerConfig config) throws StartException {

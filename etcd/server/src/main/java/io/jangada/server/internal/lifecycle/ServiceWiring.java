@@ -46,7 +46,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         ports.channels().resolveWith(tokens);
         return new ClientServices.Parts(member, shared.auth(), tokens,
                 new LeaderCalls(member, desk, host::ask), shared.corruptGuard(),
-                shared.standbyGuard(), ports.answers(),
+                shared.standbyGuard(),
                 group.corruption(), host::ask, traces, timelines, sampler, reports,
                 lazy);
     }

@@ -5,7 +5,6 @@ import io.grpc.ServerStreamTracer;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.StartException;
-import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.grpc.GatedRegistry;
@@ -43,20 +42,17 @@ public final class ClientPorts implements AutoCloseable {
     private final List<InetSocketAddress> clientAddresses = new ArrayList<>();
     private final Descriptors descriptors;
     private final ConnectionLimit connections;
-    private final LongAnswers answers;
 
     /**
      * Closed ports.
      *
      * @param site serves HTTP; these ports close it
-     * @param answers the long answers that the services announce
      * @param tls for {@code https} URLs
      */
     public ClientPorts(ServerConfig config, EventLoopGroup netty, GatedRegistry registry,
-            ServerStreamTracer.Factory metrics, HttpSite site, LongAnswers answers,
+            ServerStreamTracer.Factory metrics, HttpSite site,
             @Nullable TlsContexts tls, ClientChannels channels) {
         this.config = config;
-        this.answers = answers;
         this.netty = netty;
         this.registry = registry;
         this.metrics = metrics;
@@ -155,8 +151,7 @@ public final class ClientPorts implements AutoCloseable {
 
     private ClientPortNegotiator negotiator(ServerUrl url) {
         ClientPortNegotiator negotiator = ClientPortNegotiator.grpc(connections,
-                config.maxConcurrentStreams(), config.limits().stallTimeout(), answers,
-                registry);
+                config.maxConcurrentStreams(), config.limits().stallTimeout(), registry);
         if (config.http().listenClientHttpUrls().isEmpty()) {
             negotiator = negotiator.withHttp(site.clients());
         }

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.answer.internal;
+package io.jangada.server.internal.compat;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;

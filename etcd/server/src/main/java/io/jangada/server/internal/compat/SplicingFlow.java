@@ -1,7 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.answer.internal;
+package io.jangada.server.internal.compat;
 
 import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.answer.internal.ForwardingFlow;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -16,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link LongAnswerWriter} sees the bytes of a frame, but not its stream. This class sees the stream, but not the bytes. So the writer
  * calls {@link #follow} or {@link #reset} around the write of a placeholder. Belongs to the connection's loop.
+ *
+ * @deprecated only gRPC's own server needs placeholders: a member's port is an {@link AnswerStream.Transport}
  */
+@Deprecated
 final class SplicingFlow extends ForwardingFlow {
     private final Consumer<Http2Stream> onAnswer;
     private final Map<Http2Stream, AnswerBody> bodies = new HashMap<>();

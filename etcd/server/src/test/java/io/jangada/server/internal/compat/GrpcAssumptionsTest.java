@@ -1,11 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.answer.internal;
+package io.jangada.server.internal.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.ForwardingFlow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.ByteBufUtil;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * The behaviour of gRPC and Netty on which long answers rely, although neither promises it (ADR 10). These tests splice nothing: probes
  * take the places of {@link LongAnswerWriter} and {@link SplicingFlow}. So a failure here means that a library has changed.
  */
+@SuppressWarnings("deprecation") // The splicing is deprecated, but released: it has to keep working.
 class GrpcAssumptionsTest {
     private static final Duration HANG = Duration.ofMinutes(2);
     private static final RangeResponse PLACEHOLDER = RangeResponse.newBuilder()
@@ -47,7 +49,7 @@ class GrpcAssumptionsTest {
     private final List<Integer> bytesQueuedDuringWrite = new CopyOnWriteArrayList<>();
     private final GrpcConnection grpc = new GrpcConnection((pipeline, encoder) -> {
         pipeline.addLast(writes);
-        new FlowProbe(encoder).install(closed -> {});
+        new FlowProbe(encoder).install();
     });
     private boolean holdsTrailers;
 
@@ -191,6 +193,10 @@ class GrpcAssumptionsTest {
     private final class FlowProbe extends ForwardingFlow {
         FlowProbe(Http2ConnectionEncoder encoder) {
             super(encoder);
+        }
+
+        void install() {
+            install(closed -> {});
         }
 
         @Override

@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.answer.internal;
+package io.jangada.server.internal.compat;
 
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -16,7 +17,10 @@ import java.util.function.Consumer;
 /**
  * Finds the placeholders of {@link LongAnswers} among the frames that gRPC writes. {@link SplicingFlow} then adds the answer on the same
  * stream, or resets the stream. Belongs to the connection's loop.
+ *
+ * @deprecated only gRPC's own server needs placeholders: a member's port is an {@link AnswerStream.Transport}
  */
+@Deprecated
 public final class LongAnswerWriter extends ChannelOutboundHandlerAdapter {
     private final LongAnswers answers;
     private final SplicingFlow flow;

@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.answer.internal;
+package io.jangada.server.internal.compat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
+import io.jangada.server.answer.internal.AnswerStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,7 +20,10 @@ import java.util.concurrent.TimeUnit;
  * Sends a long answer on its HTTP/2 stream. Each part is made when the previous one has been written. So only one part is in memory at a
  * time, however long the answer is and however slowly the client reads. gRPC's trailers wait until the last part is queued.
  * Belongs to the connection's loop.
+ *
+ * @deprecated only gRPC's own server needs placeholders: a member's port is an {@link AnswerStream.Transport}
  */
+@Deprecated
 final class AnswerBody {
     private final SplicingFlow flow;
     private final Http2Stream stream;
