@@ -59,7 +59,7 @@ final class ScriptedWorld {
         play(old, World::begin);
         World world = old.next(scenario);
         world.sitVoters();
-        Origin origin = Origin.restored(new SnapshotStatus(1, 1, 0, 0), RevisionBump.NONE,
+        Origin origin = Origin.restored(new SnapshotStatus(1, 1, 0, 0, 0, ""), RevisionBump.NONE,
                 world.seats().keySet());
         world.present().forEach(seat -> seat.origin(origin));
         new Handshakes(world, List.of(new OldMember(1, Origin.PLAIN))).begin();

@@ -64,7 +64,8 @@ public final class LongAnswers {
             @Override
             public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call,
                     Metadata headers, ServerCallHandler<A, B> next) {
-                return Contexts.interceptCall(Context.current().withValue(WholeAnswers.WITHOUT_PORT, true), call,
+                return Contexts.interceptCall(
+                        Context.current().withValue(WholeAnswers.WITHOUT_PORT, true), call,
                         headers, next);
             }
         };

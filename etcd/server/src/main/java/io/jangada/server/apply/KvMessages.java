@@ -17,7 +17,13 @@ public final class KvMessages {
                 .setLease(kv.lease()).build();
     }
 
-    /** The range of keys of a request. */
+    /**
+     * The range of keys of a request.
+     *
+     * @deprecated use the constructor of {@link KeyRange}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static KeyRange range(ByteString key, ByteString rangeEnd) {
         return new KeyRange(key, rangeEnd);
     }

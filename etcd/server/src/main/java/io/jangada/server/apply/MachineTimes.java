@@ -28,7 +28,12 @@ public interface MachineTimes<R> {
         return false;
     }
 
-    /** An observer that calls {@code slow} for each slow batch, and ignores everything else. */
+    /**
+     * An observer that calls {@code slow} for each slow batch, and ignores everything else.
+     *
+     * @deprecated implement this interface
+     */
+    @Deprecated
     static <R> MachineTimes<R> of(Runnable slow) {
         return new MachineTimes<>() {
             @Override

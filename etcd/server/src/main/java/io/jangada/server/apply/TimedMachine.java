@@ -32,7 +32,13 @@ public record TimedMachine<R>(StateMachine<R> machine, Clock clock, Duration exp
 
     private static final Logger LOGGER = LoggerFactory.getLogger(TimedMachine.class);
 
-    /** A machine that calls {@code slow} for each slow batch. */
+    /**
+     * A machine that calls {@code slow} for each slow batch.
+     *
+     * @deprecated use the constructor that takes {@link MachineTimes}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public TimedMachine(StateMachine<R> machine, Clock clock, Duration expected, Runnable slow) {
         this(machine, clock, expected, MachineTimes.of(slow));
     }

@@ -27,7 +27,13 @@ import java.util.List;
 public record TxnReader(RangeReader.Source source, long revision, long compactRevision,
         Allowance allowance) {
 
-    /** A reader without a memory limit. */
+    /**
+     * A reader without a memory limit.
+     *
+     * @deprecated use the constructor that takes an {@link Allowance}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public TxnReader(RangeReader.Source source, long revision, long compactRevision) {
         this(source, revision, compactRevision, Allowance.unlimited());
     }

@@ -112,7 +112,12 @@ public final class AuthStore {
                 users, roles);
     }
 
-    /** The error if the caller in the header of {@code request} lacks the permission; empty if the entry may be applied. */
+    /**
+     * The error if the caller in the header of {@code request} lacks the permission; empty if the entry may be applied.
+     *
+     * @deprecated call {@link #refusal(ApplyBatch, InternalRaftRequest, int)}
+     */
+    @Deprecated
     public Optional<EtcdError> refusal(ApplyBatch batch, InternalRaftRequest request) {
         return refusal(batch, request, KNOWN_TYPES_VERSION);
     }

@@ -38,7 +38,10 @@ public final class ClientAddress {
     /**
      * Writes a client's address into the headers of a call that this process makes for the client. The JSON API needs no such header: its
      * calls have the address as an attribute.
+     *
+     * @deprecated give the call the attribute {@code Grpc.TRANSPORT_ATTR_REMOTE_ADDR}
      */
+    @Deprecated
     public static void tell(Metadata headers, @Nullable SocketAddress of) {
         headers.discardAll(HEADER); // The client may have sent this header itself.
         headers.put(HEADER, text(of));
@@ -47,7 +50,10 @@ public final class ClientAddress {
     /**
      * The first interceptor for calls within the process: it trusts the address that {@link #tell} wrote. Never use it for calls from a
      * network.
+     *
+     * @deprecated give the call the attribute {@code Grpc.TRANSPORT_ATTR_REMOTE_ADDR}
      */
+    @Deprecated
     public static ServerInterceptor told() {
         return new ServerInterceptor() {
             @Override

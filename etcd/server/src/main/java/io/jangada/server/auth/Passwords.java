@@ -94,7 +94,10 @@ public final class Passwords implements AutoCloseable {
      * Hashes a password, and passes the hash to {@code answer} on another thread.
      *
      * @return false if too many tasks wait; then nothing else happens
+     * @deprecated call {@link #hash(String, Consumer, Runnable)}, which reports a failure
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean hash(String password, Consumer<String> answer) {
         return hash(password, answer, () -> {});
     }
@@ -115,7 +118,10 @@ public final class Passwords implements AutoCloseable {
      * @param address the client's, from {@link ClientAddress}
      * @param hash made of the correct password
      * @return false if too many tasks wait, or too many passwords were checked for this name and address; then nothing else happens
+     * @deprecated call {@link #check(String, String, String, ByteString, Consumer, Runnable)}, which reports a failure
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean check(String name, String address, String password, ByteString hash,
             Consumer<Boolean> answer) {
         return check(name, address, password, hash, answer, () -> {});

@@ -44,7 +44,11 @@ public final class ClusterVersion {
 
     /**
      * Manages the version on a member that never takes over the leadership from an older member.
+     *
+     * @deprecated call {@link #of}
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public ClusterVersion(LocalMember member, IntSupplier lowest) {
         this(member, lowest, ignored -> 0);
     }

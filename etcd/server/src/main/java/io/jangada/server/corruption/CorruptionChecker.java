@@ -193,7 +193,7 @@ public final class CorruptionChecker {
         if (present != null) {
             present.hashes.compacted(revision, before);
         }
-        compacted(revision);
+        reportHash(revision);
     }
 
     /**
@@ -203,6 +203,10 @@ public final class CorruptionChecker {
      */
     @Deprecated
     public void compacted(long revision) {
+        reportHash(revision);
+    }
+
+    private void reportHash(long revision) {
         Started present = started;
         if (present != null && config.compactHashCheck()) {
             present.reporter.compacted(revision);

@@ -99,7 +99,12 @@ public final class Authentication {
         out.onError(error.exception());
     }
 
-    /** Gives a token to {@code user}, whom this member has already identified. The token is empty if authentication is off. Any thread. */
+    /**
+     * Gives a token to {@code user}, whom this member has already identified. The token is empty if authentication is off. Any thread.
+     *
+     * @deprecated only {@link LeaderLink} needs such a token
+     */
+    @Deprecated
     void give(String user, Answer answer) {
         AuthState state = auth.state();
         if (state.enabled()) {

@@ -12,7 +12,10 @@ import io.jangada.server.auth.Credential;
 /**
  * Marks the calls that a {@link LeaderLink} has sent. A link does not send them on: the URL that a leader advertises may lead each member
  * to itself. Thread-safe.
+ *
+ * @deprecated members ask each other at their peer ports: use {@link io.jangada.server.leader.LeaderCalls}
  */
+@Deprecated
 final class Forwarded implements ServerInterceptor {
     private static final Context.Key<Boolean> MARK = Context.keyWithDefault("forwarded", false);
 

@@ -26,7 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** A {@link LeaderQuestion} as a call of etcd's API, for a {@link LeaderLink}. Thread-safe. */
+/**
+ * A {@link LeaderQuestion} as a call of etcd's API, for a {@link LeaderLink}. Thread-safe.
+ *
+ * @deprecated members ask each other at their peer ports: use {@link io.jangada.server.leader.LeaderCalls}
+ */
+@Deprecated
 final class ForwardedQuestion {
     private final LeaseGrpc.LeaseStub leases;
     private final ClusterGrpc.ClusterStub cluster;

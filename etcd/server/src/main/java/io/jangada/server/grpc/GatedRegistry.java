@@ -59,7 +59,9 @@ public final class GatedRegistry extends HandlerRegistry {
      * Serves {@code services} from now on.
      *
      * @param guards the interceptors for each call; the last one comes first
+     * @deprecated call {@link #openGuarded}; only a {@link LeaderLink} needs the mark that this method adds to forwarded calls
      */
+    @Deprecated
     public void open(List<BindableService> services, List<ServerInterceptor> guards) {
         openGuarded(services, service -> ServerInterceptors
                 .intercept(ServerInterceptors.intercept(service, guards), new Forwarded()));

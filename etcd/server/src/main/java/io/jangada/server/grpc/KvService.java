@@ -34,7 +34,10 @@ public final class KvService extends KVGrpc.KVImplBase {
      *
      * @param ranges sends the answers that are too large for memory
      * @param access checks the permissions of each client
+     * @deprecated use the constructor that takes the loops
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access) {
         this(member, quota, ranges, access, List.of());
     }

@@ -69,7 +69,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
      * Serves {@code member}.
      *
      * @param snapshots sends the whole state as a file
+     * @deprecated use the constructor that takes the hashes
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public MaintenanceService(LocalMember member, SnapshotStreams snapshots) {
         this(member, snapshots, revision -> Optional.empty());
     }

@@ -51,7 +51,9 @@ public final class SlowRequests implements ServerInterceptor {
      * Logs calls that take longer than {@code slow}.
      *
      * @param nanos a clock that never goes back
+     * @deprecated use the constructor that takes {@link Timelines} and a {@link Sampler}
      */
+    @Deprecated
     public SlowRequests(Duration slow, LongSupplier nanos) {
         this.slowNanos = slow.toNanos();
         this.nanos = nanos;
@@ -62,7 +64,11 @@ public final class SlowRequests implements ServerInterceptor {
     /**
      * Logs calls that take longer than {@code slow}. {@code timelines} makes the timelines of slow calls, and of those whose clients want
      * one.
+     *
+     * @deprecated use the constructor that takes a {@link Sampler}
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public SlowRequests(Duration slow, LongSupplier nanos, Timelines timelines) {
         this(slow, nanos, timelines, Sampler.NONE);
     }

@@ -113,7 +113,12 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 services, new HeaderMemory());
     }
 
-    /** The same port. Its long headers count for {@code value}, which other ports may share. */
+    /**
+     * The same port. Its long headers count for {@code value}, which other ports may share.
+     *
+     * @deprecated use {@code EtcdServer}, whose scheduler counts the long headers of all its ports
+     */
+    @Deprecated
     public ClientPortNegotiator withHeaders(HeaderMemory value) {
         return new ClientPortNegotiator(http, tls, limit, streamsMax, stallTimeout, splicing,
                 services, value);

@@ -38,7 +38,10 @@ public final class HttpSite implements AutoCloseable {
      * @param member empty while the member starts
      * @param metrics in Prometheus' text format
      * @param services called by the JSON API; this site closes it
+     * @deprecated use the constructor that takes {@link ServerOptions}
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
             Supplier<byte[]> metrics, LocalChannel services) {
         this(config, member, metrics, services, isHealthy -> {});
@@ -48,13 +51,21 @@ public final class HttpSite implements AutoCloseable {
      * The site of one member.
      *
      * @param health gets the result of each answer to {@code /health}: true for healthy
+     * @deprecated use the constructor that takes {@link ServerOptions}
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
             Supplier<byte[]> metrics, LocalChannel services, Consumer<Boolean> health) {
         this(config, member, metrics, services, health, Optional.empty());
     }
 
-    /** The site of one member, with an optional console. */
+    /**
+     * The site of one member, with an optional console.
+     *
+     * @deprecated use the constructor that takes {@link ServerOptions}
+     */
+    @Deprecated
     public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
             Supplier<byte[]> metrics, LocalChannel services, Consumer<Boolean> health,
             Optional<Console> console) {

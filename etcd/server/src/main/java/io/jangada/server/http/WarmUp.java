@@ -90,7 +90,7 @@ public final class WarmUp {
 
     private static Http2Server server() {
         GatedRegistry registry = new GatedRegistry();
-        registry.open(List.of(new Puts()), List.of());
+        registry.openGuarded(List.of(new Puts()), service -> service);
         var services = new Services(registry, Services.UNTRACED);
         Duration never = Duration.ZERO;
         return new Http2Server(1, BYTES_MAX, 0, never, new Http2Server.Calls(services, BYTES_MAX,

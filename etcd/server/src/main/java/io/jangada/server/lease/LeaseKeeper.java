@@ -56,7 +56,10 @@ public final class LeaseKeeper {
      * A keeper on {@code loop}, without leases. It stores no checkpoints.
      *
      * @param time the clock for the deadlines
+     * @deprecated use the constructor that takes the interval of checkpoints
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public LeaseKeeper(EventLoop loop, Clock time) {
         this(loop, time, Duration.ZERO);
     }

@@ -110,7 +110,12 @@ public final class StoreMetrics {
         }
     }
 
-    /** A lease was granted. */
+    /**
+     * A lease was granted.
+     *
+     * @deprecated call {@link #leaseGranted(long)}
+     */
+    @Deprecated
     public void leaseGranted() {
         leasesGranted.inc();
     }

@@ -15,22 +15,38 @@ public final class Traces {
     /** Creates an empty store. */
     public Traces() {}
 
-    /** The timelines that clients asked for, newest first. */
+    /**
+     * The timelines that clients asked for, newest first.
+     *
+     * @deprecated {@link #store()} has the timelines, with their errors
+     */
+    @Deprecated
     public List<Trace> recent() {
         return store.recent().stream().map(kept -> Trace.parse(kept.json())).toList();
     }
 
-    /** The timelines of requests that took longer than {@code --warning-unary-request-duration}, newest first. */
+    /**
+     * The timelines of requests that took longer than {@code --warning-unary-request-duration}, newest first.
+     *
+     * @deprecated {@link #store()} has the timelines, with their errors
+     */
+    @Deprecated
     public List<Trace> slow() {
         return store.slow().stream().map(kept -> Trace.parse(kept.json())).toList();
     }
 
-    /** The JSON text of {@code traces}: an array of objects with the fields of {@link Trace}. */
+    /**
+     * The JSON text of {@code traces}: an array of objects with the fields of {@link Trace}.
+     *
+     * @deprecated {@link #store()} has the JSON text of each timeline
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static String json(List<Trace> traces) {
         return new Gson().toJson(traces);
     }
 
-    /** Parses a text of {@link #json}. */
+    /** Parses a JSON array of timelines, such as the output of {@code jangada trace slow -w json}. */
     public static List<Trace> parse(String json) {
         return List.of(new Gson().fromJson(json, Trace[].class));
     }

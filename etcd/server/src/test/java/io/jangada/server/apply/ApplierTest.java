@@ -444,7 +444,8 @@ class ApplierTest {
 
     private TxnResponse read(TxnRequest txn) {
         try (ReadView view = store.view()) {
-            return new TxnReader(view::range, view.revision(), view.compactRevision()).read(txn);
+            return new TxnReader(view::range, view.revision(), view.compactRevision(),
+                    Allowance.unlimited()).read(txn);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // The header for the address is released: it has to keep working.
 class ClientAddressTest {
 
     @Test

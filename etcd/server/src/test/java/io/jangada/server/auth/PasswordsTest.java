@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the hashing of passwords at the lowest cost, and the limits on checks, in virtual time. */
+@SuppressWarnings("deprecation") // The short overloads are released: they have to keep working.
 final class PasswordsTest {
     private static final String HERE = "192.0.2.1";
     private static final String THERE = "192.0.2.2";

@@ -72,11 +72,11 @@ class QueuesTest {
         ranges = new LongRanges();
         Quota quota = new Quota(member);
         LeaderDesk desk = new LeaderDesk(member,
-                new LeaseKeeper(virtual.loop(), virtual.loops().clock()),
+                new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO),
                 new ClusterChanges(member, peer -> true));
         queues = new QueueAccess(member,
                 WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(),
-                new KvService(member, quota, ranges, access),
+                new KvService(member, quota, ranges, access, List.of()),
                 new LeaseService(member, quota, new SplittableRandom(1),
                         new LeaderCalls(member, desk,
                                 (peer, question, patience) -> CompletableFuture

@@ -15,6 +15,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class DefragmentLimitTest {
         LocalMember member = new VirtualMember().start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}));
         try (var backups = new SnapshotStreams(member)) {
-            var service = new MaintenanceService(member, backups);
+            var service = new MaintenanceService(member, backups, revision -> Optional.empty());
             List<CompletableFuture<Status>> accepted = Stream.generate(() -> defragment(service))
                     .limit(1 + WAITING_MAX).toList();
 

@@ -57,11 +57,13 @@ class FailedReadTest {
                 new AccessGuard(auth, store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),
-                        (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty()));
+                        (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty()),
+                List.of());
     }
 
     private LeaderCalls leader() {
-        LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), virtual.loops().clock());
+        LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), virtual.loops().clock(),
+                Duration.ZERO);
         keeper.start(member);
         keeper.leadershipChanged();
         virtual.loops().runFor(Duration.ofSeconds(1));

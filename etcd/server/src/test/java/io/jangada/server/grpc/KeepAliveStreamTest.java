@@ -39,7 +39,8 @@ class KeepAliveStreamTest {
     private final VirtualEventLoops loops = virtual.loops();
     private final StreamClient<LeaseKeepAliveResponse> client = new StreamClient<>();
     private final MvccStore store = MvccStore.open(new MemoryBackend());
-    private final LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+    private final LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock(),
+            Duration.ZERO);
     private final List<LocalMember> members = new ArrayList<>();
     @SuppressWarnings("NullAway.Init") // Set before the tests.
     private KeepAliveStream stream;

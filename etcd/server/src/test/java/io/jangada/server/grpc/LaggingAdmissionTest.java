@@ -19,6 +19,7 @@ import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.internal.OneVoter;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ class LaggingAdmissionTest {
                 new AccessGuard(new AuthStore(), one.store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),
-                        member::readIndex, call -> Optional.empty()));
+                        member::readIndex, call -> Optional.empty()),
+                List.of());
     }
 }

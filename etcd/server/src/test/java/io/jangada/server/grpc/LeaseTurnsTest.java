@@ -47,7 +47,8 @@ class LeaseTurnsTest {
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2), ClientLimits.DEFAULT),
             one.member::nanos);
-    private final LeaseKeeper keeper = new LeaseKeeper(one.member.loop(), one.member::nanos);
+    private final LeaseKeeper keeper = new LeaseKeeper(one.member.loop(), one.member::nanos,
+            Duration.ZERO);
     private final LeaseService service = new LeaseService(one.member, new Quota(one.member),
             new SplittableRandom(1),
             new LeaderCalls(one.member,

@@ -68,9 +68,9 @@ final class ScheduledMember {
                 member::readIndex, call -> Optional.empty());
         Quota quota = new Quota(member);
         ranges = new LongRanges();
-        kv = new KvService(member, quota, ranges, access);
+        kv = new KvService(member, quota, ranges, access, List.of());
         LeaderDesk desk = new LeaderDesk(member,
-                new LeaseKeeper(virtual.loop(), virtual.loops().clock()),
+                new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO),
                 new ClusterChanges(member, peer -> true));
         leases = new LeaseService(member, quota, new SplittableRandom(1),
                 new LeaderCalls(member, desk,

@@ -22,6 +22,7 @@ import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -216,7 +217,9 @@ class ScheduledReadsTest {
     void hashWaitsForALongReader() {
         try (SnapshotStreams backups = new SnapshotStreams(one.member)) {
             Turn occupied = one.occupy(Lane.LONG_READS);
-            var hash = one.call("a", new MaintenanceService(one.member, backups)::hashKV,
+            var hash = one.call("a",
+                    new MaintenanceService(one.member, backups,
+                            revision -> Optional.empty())::hashKV,
                     HashKVRequest.getDefaultInstance());
             one.run(1);
             assertThat(hash.status()).isEmpty();

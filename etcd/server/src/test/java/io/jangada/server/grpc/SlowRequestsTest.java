@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // The constructor without timelines is released: it has to keep working.
 class SlowRequestsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a\n");
     private static final ByteString SECRET = ByteString.copyFromUtf8("secret");

@@ -79,7 +79,7 @@ class GatewayTest {
 
     GatewayTest() {
         GatedRegistry registry = new GatedRegistry();
-        registry.open(List.of(keys, events), List.of());
+        registry.openGuarded(List.of(keys, events), service -> service);
         HttpAccess access = new HttpAccess(HttpConfig.DEFAULT);
         var routes = new HttpRoutes(
                 Map.of("/livez",

@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.testing.integration.AbstractInteropTest;
 import io.grpc.testing.integration.TestServiceImpl;
@@ -55,7 +56,9 @@ class GrpcInteropTest {
 
     GrpcInteropTest(@TempDir Path folder) throws Exception {
         GatedRegistry registry = new GatedRegistry();
-        registry.open(List.of(new TestServiceImpl(timers)), TestServiceImpl.interceptors());
+        var interceptors = TestServiceImpl.interceptors();
+        registry.openGuarded(List.of(new TestServiceImpl(timers)),
+                service -> ServerInterceptors.intercept(service, interceptors));
         port = ClientPortNegotiator
                 .grpc(new ConnectionLimit(10), 100, Duration.ZERO, registry)
                 .listen(loops,

@@ -34,7 +34,8 @@ class SlowLeaderTest {
         loops = pair.loops();
         LocalMember follower = pair.follower();
         calls = new LeaderCalls(follower,
-                new LeaderDesk(follower, new LeaseKeeper(follower.loop(), loops.clock()),
+                new LeaderDesk(follower,
+                        new LeaseKeeper(follower.loop(), loops.clock(), Duration.ZERO),
                         new ClusterChanges(follower, peer -> true)),
                 (leader, question, patience) -> {
                     asked.add(new CompletableFuture<>());

@@ -34,7 +34,7 @@ class LeaseKeeperTest {
     void revocationIsProposedByTheMemberWithItsTerm() throws Exception {
         try (MvccStore store = MvccStore.open(new MemoryBackend())) {
             LocalMember member = virtual.start(store, committed);
-            LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+            LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock(), Duration.ZERO);
             keeper.start(member);
             assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
             keeper.leadershipChanged();
@@ -56,7 +56,7 @@ class LeaseKeeperTest {
             LocalMember member = virtual.start(store, committed);
             Duration[] suspended = {Duration.ZERO};
             LeaseKeeper keeper = new LeaseKeeper(virtual.loop(),
-                    () -> loops.clock().nanos() + suspended[0].toNanos());
+                    () -> loops.clock().nanos() + suspended[0].toNanos(), Duration.ZERO);
             keeper.start(member);
             assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
             keeper.leadershipChanged();
@@ -78,7 +78,7 @@ class LeaseKeeperTest {
             txn.commit();
             batch.commit();
             LocalMember member = virtual.start(store, committed);
-            LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+            LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock(), Duration.ZERO);
             keeper.start(member);
             assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
             keeper.advance(Duration.ofMinutes(61));
@@ -90,7 +90,7 @@ class LeaseKeeperTest {
     void stoppedMemberDoesNotReadItsStore() throws Exception {
         MvccStore store = MvccStore.open(new MemoryBackend());
         LocalMember member = virtual.start(store, committed);
-        LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock());
+        LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock(), Duration.ZERO);
         assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
         var unusedEnd = member.node().stop();
         assertThat(loops.runUntil(() -> member.status().stopped(), LONG)).isTrue();

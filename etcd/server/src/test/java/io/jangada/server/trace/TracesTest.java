@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // The lists of timelines are released: they have to keep working.
 class TracesTest {
     private static Trace trace(long number) {
         return new Trace(String.format("%032x", number), "Put", "key:\"a\"", "", "default",

@@ -80,7 +80,8 @@ class RevocationTest {
     @Test
     void expirySparesTheNextLease() {
         one.apply(grant(LEASE, 60));
-        LeaseKeeper keeper = new LeaseKeeper(one.virtual.loop(), one.virtual.loops().clock());
+        LeaseKeeper keeper = new LeaseKeeper(one.virtual.loop(), one.virtual.loops().clock(),
+                Duration.ZERO);
         keeper.start(one.member);
         one.settle();
         keeper.advance(Duration.ofMinutes(5));
@@ -106,7 +107,8 @@ class RevocationTest {
         grantTooLarge(version, entryBytesMax);
         long before = one.store.revision();
         if (expires) {
-            new LeaseKeeper(one.virtual.loop(), one.virtual.loops().clock()).start(one.member);
+            new LeaseKeeper(one.virtual.loop(), one.virtual.loops().clock(), Duration.ZERO)
+                    .start(one.member);
         } else {
             begin();
         }

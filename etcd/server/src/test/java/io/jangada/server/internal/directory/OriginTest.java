@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginTest {
-    private static final SnapshotStatus FILE = new SnapshotStatus(0xfedc_ba98L, 57, 9, 4096);
+    private static final SnapshotStatus FILE = new SnapshotStatus(0xfedc_ba98L, 57, 9, 4096, 0, "");
 
     private final Random random = new Random(1);
 
@@ -86,8 +86,9 @@ class OriginTest {
         Directory one = new Directory(1, restored(FILE, new RevisionBump(5, true), 3));
         for (Origin other : List.of(restored(FILE, new RevisionBump(6, true), 3),
                 restored(FILE, new RevisionBump(5, false), 3),
-                restored(new SnapshotStatus(1, 57, 9, 4096), new RevisionBump(5, true), 3),
-                restored(new SnapshotStatus(FILE.hash(), 58, 9, 4096), new RevisionBump(5, true),
+                restored(new SnapshotStatus(1, 57, 9, 4096, 0, ""), new RevisionBump(5, true), 3),
+                restored(new SnapshotStatus(FILE.hash(), 58, 9, 4096, 0, ""),
+                        new RevisionBump(5, true),
                         3))) {
             assertThat(one.meets(new Directory(2, other))).isInstanceOf(Origin.Refused.class);
         }
@@ -253,7 +254,7 @@ class OriginTest {
                 new Directory(id, restored(FILE, new RevisionBump(5, true), 3));
             case RESTORE_OF_ANOTHER_FILE ->
                 new Directory(id,
-                        restored(new SnapshotStatus(1, 57, 9, 4096), RevisionBump.NONE, 3));
+                        restored(new SnapshotStatus(1, 57, 9, 4096, 0, ""), RevisionBump.NONE, 3));
             case IMPORT -> imported(id, 5);
             case IMPORT_AFTER_ETCD_WENT_ON -> imported(id, 6);
         };

@@ -48,7 +48,7 @@ final class AppliedEffectsTest {
 
             new AppliedEffects(store, () -> Optional.of(loop),
                     new CompactionPace(1, Duration.ofMillis(10)),
-                    new LeaseKeeper(loop, loops.clock()),
+                    new LeaseKeeper(loop, loops.clock(), Duration.ZERO),
                     new CorruptionChecker(CorruptionConfig.DEFAULT, 1, () -> false,
                             ignored -> {}),
                     new StandbyGuard(), new ServerMetrics(false).store(), loops.clock(),

@@ -7,6 +7,7 @@ import io.jangada.server.VirtualMember;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.ServerMetrics;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class MemberObserverTest {
@@ -16,7 +17,8 @@ class MemberObserverTest {
         VirtualMember virtual = new VirtualMember();
         ServerMetrics metrics = new ServerMetrics(false);
         MemberObserver observer = new MemberObserver(1,
-                new LeaseKeeper(virtual.loop(), virtual.loops().clock()), metrics, () -> {},
+                new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO), metrics,
+                () -> {},
                 failure -> {});
         observer.leaderChanged(2, 1);
         observer.leaderChanged(0, 2);
