@@ -31,6 +31,7 @@
   <modules>
     <module>library/bom</module>
     <module>library/raft</module>
+    <module>verification/harness</module>
     <module>library/network</module>
     <module>library/wal</module>
     <module>library/raftnode</module>
@@ -157,6 +158,11 @@
       <dependency>
         <groupId>io.jangada</groupId>
         <artifactId>jangada-conformance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-harness</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

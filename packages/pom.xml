@@ -346,6 +346,11 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-harness</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
     <!-- Tests need no registry: they lay the image over the machine's own files. -->

@@ -34,6 +34,11 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-harness</artifactId>
+          <scope>test</scope>
+        </dependency>
         <!-- Makes the certificates of the tests. -->
         <dependency>
           <groupId>org.bouncycastle</groupId>

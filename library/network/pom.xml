@@ -69,4 +69,22 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- A build without tests needs nothing of verification/. -->
+    <profile>
+      <id>peer-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-harness</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

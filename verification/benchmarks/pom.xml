@@ -42,6 +42,10 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-etcd-api</artifactId>
     </dependency>
     <dependency>

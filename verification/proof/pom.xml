@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-simulation</artifactId>
     </dependency>
   </dependencies>
@@ -100,7 +104,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/dist/lib/proof</outputDirectory>
-              <includeArtifactIds>jangada-conformance,jangada-checker,jangada-simulation</includeArtifactIds>
+              <includeArtifactIds>jangada-conformance,jangada-checker,jangada-harness,jangada-simulation</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -2,7 +2,7 @@
 package io.jangada.packages;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;

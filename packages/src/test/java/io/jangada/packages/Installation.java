@@ -4,8 +4,8 @@ package io.jangada.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.jangada.network.FreePorts;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

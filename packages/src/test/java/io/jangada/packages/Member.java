@@ -3,8 +3,8 @@ package io.jangada.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

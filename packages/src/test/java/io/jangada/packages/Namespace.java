@@ -2,7 +2,7 @@
 package io.jangada.packages;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

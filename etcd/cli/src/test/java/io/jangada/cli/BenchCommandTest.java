@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;

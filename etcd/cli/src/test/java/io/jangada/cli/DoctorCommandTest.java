@@ -3,7 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;

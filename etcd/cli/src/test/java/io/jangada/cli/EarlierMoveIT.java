@@ -3,7 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.remote.internal.migrate.OneMember;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ package io.jangada.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
-import io.jangada.network.Polling;
+import io.jangada.harness.FreePorts;
+import io.jangada.harness.Polling;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

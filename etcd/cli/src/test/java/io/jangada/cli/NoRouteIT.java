@@ -4,7 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

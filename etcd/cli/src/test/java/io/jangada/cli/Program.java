@@ -2,8 +2,8 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
-import io.jangada.network.LoggedProcess;
-import io.jangada.network.Polling;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.Polling;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

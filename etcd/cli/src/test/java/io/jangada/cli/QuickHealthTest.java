@@ -4,7 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.cli.client.QuickHealth;
-import io.jangada.network.MemberUrls;
+import io.jangada.harness.MemberUrls;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.SelfSigned;
 import java.io.ByteArrayOutputStream;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

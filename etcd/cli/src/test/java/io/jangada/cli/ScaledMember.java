@@ -12,7 +12,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;

@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

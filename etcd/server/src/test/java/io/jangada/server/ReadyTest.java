@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;

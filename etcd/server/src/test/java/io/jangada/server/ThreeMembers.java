@@ -9,7 +9,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.Network;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;

@@ -14,7 +14,7 @@ import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.client.service.ClientService;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsClient;
 import io.jangada.raft.model.Bytes;

@@ -50,6 +50,7 @@ class ArrowsTest {
         "io.jangada.raftnode,     'io.jangada.raft io.jangada.wal io.jangada.network'",
         "io.jangada.client,       'io.jangada.raft io.jangada.raftnode io.jangada.network'",
         "io.jangada.checker,      ''",
+        "io.jangada.harness,      ''",
         "io.jangada.mvcc,         ''",
         "io.jangada.bbolt,        ''",
         "io.jangada.server,       'io.jangada.raft io.jangada.raftnode io.jangada.mvcc io.jangada.api io.jangada.wal io.jangada.network io.jangada.bbolt'",
@@ -58,7 +59,7 @@ class ArrowsTest {
         "io.jangada.remote,       'io.jangada.server io.jangada.api'",
         "io.jangada.cli,          'io.jangada.server io.jangada.api io.jangada.remote'",
         "io.jangada.cli.internal.groups, 'io.jangada.cli io.jangada.remote.internal.output io.jangada.client io.jangada.raft io.jangada.raftnode io.jangada.network'",
-        "io.jangada.proof,        'io.jangada.server io.jangada.api io.jangada.cli io.jangada.conformance io.jangada.checker io.jangada.simulation'"})
+        "io.jangada.proof,        'io.jangada.server io.jangada.api io.jangada.cli io.jangada.conformance io.jangada.checker io.jangada.harness io.jangada.simulation'"})
     void knowsOnlyWhatItMay(String module, String allowed) {
         DescribedPredicate<JavaClass> ofOurs = resideInAPackage("io.jangada..");
         DescribedPredicate<JavaClass> may = resideInAnyPackage(

@@ -3,7 +3,7 @@ package io.jangada.cli.overload;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -3,8 +3,8 @@ package io.jangada.cli.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.LoggedProcess;
-import io.jangada.network.MemberUrls;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

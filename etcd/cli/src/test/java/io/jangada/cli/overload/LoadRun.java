@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.overload;
 
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.overload;
 
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.GoDuration;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchRequest;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;

@@ -2,7 +2,7 @@
 package io.jangada.cli.overload;
 
 import io.jangada.cli.Program;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpClient;

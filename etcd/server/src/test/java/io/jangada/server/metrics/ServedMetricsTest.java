@@ -21,7 +21,7 @@ import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.server.OneMember;
 import io.jangada.server.RawHttp2;
 import io.jangada.server.config.HttpConfig;

@@ -3,7 +3,7 @@ package io.jangada.network.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.HostPort;
 import io.jangada.network.RecordingListener;
 import io.jangada.network.Samples;

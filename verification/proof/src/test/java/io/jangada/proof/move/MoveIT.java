@@ -26,7 +26,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.net.URI;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;

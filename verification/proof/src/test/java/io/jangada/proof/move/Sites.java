@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;

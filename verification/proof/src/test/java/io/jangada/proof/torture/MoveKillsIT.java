@@ -11,7 +11,7 @@ import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import io.jangada.checker.revision.RevisionChecker;
-import io.jangada.network.LoggedProcess;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.proof.move.Site;
 import io.jangada.proof.move.Sites;
 import java.io.IOException;

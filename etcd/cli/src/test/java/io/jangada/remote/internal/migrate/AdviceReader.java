@@ -2,7 +2,7 @@
 package io.jangada.remote.internal.migrate;
 
 import io.grpc.Deadline;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;

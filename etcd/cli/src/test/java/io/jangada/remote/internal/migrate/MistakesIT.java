@@ -12,7 +12,7 @@ import io.jangada.api.etcd.AuthUserChangePasswordRequest;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.RangeResponse;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.jangada.cli.client.TestClients;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.CommandFailure;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
-import io.jangada.network.Polling;
+import io.jangada.harness.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

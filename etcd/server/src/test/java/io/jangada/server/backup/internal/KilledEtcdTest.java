@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
-import io.jangada.network.FreePorts;
-import io.jangada.network.LoggedProcess;
-import io.jangada.network.MemberUrls;
+import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.backup.SnapshotFile;

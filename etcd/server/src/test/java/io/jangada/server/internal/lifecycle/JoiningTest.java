@@ -17,7 +17,7 @@ import io.jangada.api.etcd.MemberPromoteRequest;
 import io.jangada.api.etcd.MemberRemoveRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpOptions;

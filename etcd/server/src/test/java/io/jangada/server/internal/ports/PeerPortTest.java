@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.Warnings;
 import io.jangada.server.OneMember;
 import java.io.IOException;

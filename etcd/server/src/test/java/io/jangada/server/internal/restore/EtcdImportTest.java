@@ -21,7 +21,7 @@ import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;

@@ -12,7 +12,7 @@ import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.MemberListResponse;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.network.FreePorts;
+import io.jangada.harness.FreePorts;
 import io.jangada.network.Network;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.EtcdServer;

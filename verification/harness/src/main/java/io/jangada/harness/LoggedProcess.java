@@ -1,17 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.network;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.jangada.harness;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +33,21 @@ public final class LoggedProcess implements AutoCloseable {
     private final Path log;
     private @Nullable Process process;
     /** The output of the last start begins here. */
-    private int startChars;
+    private long startBytes;
 
     /** Does not start the process. Jangada's launcher gets {@link #JAVA_OPTIONS}, unless the test changes the {@link #environment}. */
     public LoggedProcess(Path log) {
+        this(log, Map.of("JANGADA_JAVA_OPTS", JAVA_OPTIONS));
+    }
+
+    private LoggedProcess(Path log, Map<String, String> variables) {
         this.log = log;
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        environment().put("JANGADA_JAVA_OPTS", JAVA_OPTIONS);
+        builder.redirectOutput(Redirect.appendTo(log.toFile())).environment().putAll(variables);
+    }
+
+    /** A process without {@link #JAVA_OPTIONS}, which runs as it does for a user. Does not start it. */
+    public static LoggedProcess atFullSpeed(Path log) {
+        return new LoggedProcess(log, Map.of());
     }
 
     /** The variables for further starts, which the caller may change. At first they include the variables of this JVM. */
@@ -46,10 +57,10 @@ public final class LoggedProcess implements AutoCloseable {
 
     /** Starts {@code program}, which may begin with a wrapping command. The process of the last start must have ended. */
     public LoggedProcess start(List<String> program, List<String> flags) throws IOException {
-        assertThat(isAlive()).as("the last process still runs").isFalse();
+        check(!isAlive(), () -> "the last process still runs");
         List<String> command = new ArrayList<>(program);
         command.addAll(flags);
-        startChars = logged().length();
+        startBytes = log.toFile().length();
         process = builder.command(command).start();
         return this;
     }
@@ -71,8 +82,15 @@ public final class LoggedProcess implements AutoCloseable {
 
     /** Sends the signal {@code name}, such as {@code STOP}. */
     public void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process().pid())).start()
-                .waitFor()).as(this::lastLogged).isZero();
+        check(send(name, Stream.of(process().toHandle())),
+                () -> "cannot send SIG" + name + " to " + lastLogged());
+    }
+
+    private static boolean send(String signal, Stream<ProcessHandle> receivers)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
+        receivers.forEach(receiver -> command.add(Long.toString(receiver.pid())));
+        return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
     /** Stops the process with SIGTERM, and waits until it has ended. Returns the exit code. */
@@ -89,7 +107,8 @@ public final class LoggedProcess implements AutoCloseable {
 
     /** Waits for an exit with {@code code}, and returns the {@link #output}. */
     public String exits(int code) {
-        assertThat(awaitExit()).as(this::output).isEqualTo(code);
+        int actual = awaitExit();
+        check(actual == code, () -> "exit code " + actual + ", not " + code + ":\n" + output());
         return output();
     }
 
@@ -97,7 +116,7 @@ public final class LoggedProcess implements AutoCloseable {
     public LoggedProcess says(String words) {
         Polling.until(() -> words + " from " + lastLogged(), Polling.PATIENCE,
                 () -> !isAlive() || output().contains(words));
-        assertThat(output()).as("%s", log).contains(words);
+        check(output().contains(words), () -> log + " lacks \"" + words + "\":\n" + output());
         return this;
     }
 
@@ -113,16 +132,21 @@ public final class LoggedProcess implements AutoCloseable {
 
     /** The output since the last start. */
     public String output() {
-        return logged().substring(startChars);
+        return loggedFrom(startBytes);
     }
 
     /** The output of all starts. */
     public String logged() {
-        try {
+        return loggedFrom(0);
+    }
+
+    private String loggedFrom(long offsetBytes) {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(offsetBytes);
             // Files.readString would refuse a log that ends within a character.
-            return Files.exists(log)
-                    ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
-                    : "";
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException notStarted) {
+            return "";
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -143,6 +167,12 @@ public final class LoggedProcess implements AutoCloseable {
             process().destroyForcibly();
             descendants.forEach(ProcessHandle::destroyForcibly);
             awaitExit();
+        }
+    }
+
+    private static void check(boolean holds, Supplier<String> problem) {
+        if (!holds) {
+            throw new AssertionError(problem.get());
         }
     }
 }

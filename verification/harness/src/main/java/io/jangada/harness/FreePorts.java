@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.network;
+package io.jangada.harness;
 
 import java.io.IOException;
 import java.net.InetAddress;
