@@ -4,11 +4,13 @@ package io.jangada.packages;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,10 +52,11 @@ record Container(Namespace namespace, JsonNode pod, String address) {
             local.put(mount.path("mountPath").asText(),
                     volume(named(pod.at("/spec/volumes"), mount.path("name").asText())).toString());
         }
-        var builder = new ProcessBuilder(
-                Stream.of("command", "args").flatMap(part -> spec().path(part).valueStream())
-                        .map(word -> replace(word.asText(), local)).toList());
-        Map<String, String> environment = builder.environment();
+        List<String> command = Stream.of("command", "args")
+                .flatMap(part -> spec().path(part).valueStream())
+                .map(word -> replace(word.asText(), local)).toList();
+        var process = new LoggedProcess(log());
+        Map<String, String> environment = process.environment();
         environment.clear();
         variables.forEach((name, value) -> environment.put(name, replace(value, local)));
         environment.put("PATH", bin + ":/usr/bin:/bin");
@@ -62,11 +65,8 @@ record Container(Namespace namespace, JsonNode pod, String address) {
                         "-XX:MaxRAM="
                                 + spec().at("/resources/limits/memory").asText().replace("i", ""),
                         variables.getOrDefault("JANGADA_JAVA_OPTS", "")));
-        return builder
-                .directory(
-                        Path.of(replace(spec().path("workingDir").asText("/tmp"), local)).toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile())).start();
+        return process.directory(Path.of(replace(spec().path("workingDir").asText("/tmp"), local)))
+                .start(command, List.of()).process();
     }
 
     private static String replace(String text, Map<String, String> local) {

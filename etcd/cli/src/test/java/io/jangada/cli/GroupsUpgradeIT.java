@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
 import java.io.File;
 import java.io.IOException;
@@ -86,16 +87,13 @@ class GroupsUpgradeIT {
                 "{jangada-raft,jangada-wal,jangada-network,netty,jctools}*.jar")) {
             jars.forEach(jar -> path.append(File.pathSeparator).append(jar));
         }
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m", "-Xlog:disable", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-                        "-cp", path.toString(), GroupsProgram.class.getName(),
-                        folder.resolve("host" + id).toString(), Integer.toString(id)));
-        command.addAll(addresses);
-        hosts.put(id, new ProcessBuilder(command)
-                .redirectError(
-                        ProcessBuilder.Redirect.appendTo(folder.resolve(id + ".log").toFile()))
-                .start());
+        List<String> program = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+                "-Xlog:disable", LoggedProcess.JAVA_OPTIONS, "-XX:+UseSerialGC", "-cp",
+                path.toString(), GroupsProgram.class.getName(),
+                folder.resolve("host" + id).toString(), Integer.toString(id));
+        hosts.put(id, new LoggedProcess(folder.resolve(id + ".log")).pipeOutput()
+                .start(program, addresses).process());
     }
 
     /** Each host writes a word to each group. */

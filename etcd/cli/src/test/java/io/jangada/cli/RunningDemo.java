@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,9 +16,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -33,21 +31,19 @@ final class RunningDemo implements AutoCloseable {
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .build();
-    private final Process process;
-    private final Path output;
+    private final LoggedProcess process;
 
-    private RunningDemo(Process process, Path output) {
+    private RunningDemo(LoggedProcess process) {
         this.process = process;
-        this.output = output;
     }
 
     /** Starts the demo of {@code program} with its data in {@code folder/demo}, and waits until it serves. */
     static RunningDemo start(String program, Path folder) throws Exception {
         Path output = Files.createTempFile(folder, "demo", ".out");
         // In a background build, SIGINT is ignored, and child processes inherit that. env restores the default.
-        var demo = new RunningDemo(new ProcessBuilder("env", "--default-signal=INT", program,
-                "demo", "--data-dir", folder.resolve("demo").toString()).redirectErrorStream(true)
-                .redirectOutput(output.toFile()).start(), output);
+        var demo = new RunningDemo(LoggedProcess.atFullSpeed(output).start(
+                List.of("env", "--default-signal=INT", program),
+                List.of("demo", "--data-dir", folder.resolve("demo").toString())));
         try {
             await("the demo serves", () -> !demo.isAlive() || demo.output().contains(READY));
             assertThat(demo.output()).contains(READY);
@@ -60,13 +56,8 @@ final class RunningDemo implements AutoCloseable {
 
     /** Gives the demo in {@code folder} ports of its own. Otherwise two test classes that run at once both find the default ports free. */
     static void reservePorts(Path folder) throws IOException {
-        var members = new ArrayList<DemoMember.Address>();
-        for (String name : List.of("m1", "m2", "m3")) {
-            List<Integer> ports = FreePorts.reserve(2);
-            members.add(new DemoMember.Address(name, ports.getFirst(), ports.getLast()));
-        }
         DemoPorts.write(Files.createDirectories(folder.resolve("demo")).resolve(DemoPorts.FILE),
-                members);
+                Cluster.freeAddresses(3));
     }
 
     /** Asks {@code condition} again and again until it holds. */
@@ -80,8 +71,8 @@ final class RunningDemo implements AutoCloseable {
         });
     }
 
-    String output() throws IOException {
-        return Files.readString(output);
+    String output() {
+        return process.output();
     }
 
     boolean isAlive() {
@@ -89,27 +80,27 @@ final class RunningDemo implements AutoCloseable {
     }
 
     /** The members' client endpoints that the demo has printed: those of m1, m2 and m3. */
-    List<String> endpoints() throws IOException {
+    List<String> endpoints() {
         return List.of(printed(ENDPOINTS).split(","));
     }
 
     /** The URL that the demo has printed. */
-    URI page() throws IOException {
+    URI page() {
         return URI.create(printed(PAGE));
     }
 
-    private String printed(Pattern what) throws IOException {
+    private String printed(Pattern what) {
         Matcher found = what.matcher(output());
         assertThat(found.find()).isTrue();
         return found.group(1);
     }
 
     List<ProcessHandle> memberProcesses() {
-        return process.children().toList();
+        return process.process().children().toList();
     }
 
     /** A request for {@code target}, which is a path of the demo's console or a whole URL. */
-    HttpRequest.Builder request(String target) throws IOException {
+    HttpRequest.Builder request(String target) {
         return HttpRequest.newBuilder(page().resolve(target));
     }
 
@@ -148,14 +139,13 @@ final class RunningDemo implements AutoCloseable {
     }
 
     /** Sends {@code signal} to the demo, and checks that it ends together with its members. */
-    void stopsWith(String signal) throws InterruptedException {
+    void stopsWith(String signal) throws IOException, InterruptedException {
         List<ProcessHandle> members = memberProcesses();
         try {
             assertThat(members).hasSize(3);
-            assertThat(Program.run(Map.of(),
-                    List.of("kill", "-" + signal, Long.toString(process.pid()))).exitCode())
-                    .isZero();
-            assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("the demo ends")
+            process.signal(signal);
+            assertThat(process.process().waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    .as("the demo ends")
                     .isTrue();
             assertThat(members).as("the demo's members").noneMatch(ProcessHandle::isAlive);
         } finally {
@@ -169,7 +159,7 @@ final class RunningDemo implements AutoCloseable {
         List<ProcessHandle> members = memberProcesses();
         members.forEach(ProcessHandle::destroyForcibly);
         members.forEach(member -> member.onExit().join());
-        process.destroyForcibly().onExit().join();
+        process.close();
         http.shutdownNow();
     }
 }

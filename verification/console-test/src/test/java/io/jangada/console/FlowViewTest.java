@@ -54,7 +54,7 @@ class FlowViewTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        demo = DemoProcess.start(folder);
+        demo = new DemoProcess(folder);
     }
 
     @AfterAll

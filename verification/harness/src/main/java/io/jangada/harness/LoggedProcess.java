@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process that a test starts, stops and starts again: a member of Jangada or etcd, or a command that runs for long. The output of all
- * starts goes into one log file. Each wait fails after {@link Polling#PATIENCE}. Used by one thread.
+ * starts goes into one log file. Each wait fails after {@link Polling#PATIENCE}. One thread at a time starts the process and reads
+ * its output; any thread may check, signal or kill it.
  */
 public final class LoggedProcess implements AutoCloseable {
     /** Turns off the JVM's second compiler. Most tests end before its code would be worth the effort. */
@@ -31,7 +32,8 @@ public final class LoggedProcess implements AutoCloseable {
 
     private final ProcessBuilder builder = new ProcessBuilder().redirectErrorStream(true);
     private final Path log;
-    private @Nullable Process process;
+    /** Written by the thread that starts the process, read by any thread. */
+    private volatile @Nullable Process process;
     /** The output of the last start begins here. */
     private long startBytes;
 
@@ -53,6 +55,19 @@ public final class LoggedProcess implements AutoCloseable {
     /** The variables for further starts, which the caller may change. At first they include the variables of this JVM. */
     public Map<String, String> environment() {
         return builder.environment();
+    }
+
+    /** Sets the working directory for further starts. */
+    public LoggedProcess directory(Path directory) {
+        builder.directory(directory.toFile());
+        return this;
+    }
+
+    /** Logs only standard error in further starts. The caller reads standard output from the {@link #process}. */
+    public LoggedProcess pipeOutput() {
+        builder.redirectErrorStream(false).redirectOutput(Redirect.PIPE)
+                .redirectError(Redirect.appendTo(log.toFile()));
+        return this;
     }
 
     /** Starts {@code program}, which may begin with a wrapping command. The process of the last start must have ended. */
@@ -84,6 +99,13 @@ public final class LoggedProcess implements AutoCloseable {
     public void signal(String name) throws IOException, InterruptedException {
         check(send(name, Stream.of(process().toHandle())),
                 () -> "cannot send SIG" + name + " to " + lastLogged());
+    }
+
+    /** Sends the signal {@code name} to the process and its descendants, if it runs. Any of them may exit meanwhile. */
+    public void signalAll(String name) throws IOException, InterruptedException {
+        if (isAlive()) {
+            send(name, Stream.concat(Stream.of(process().toHandle()), process().descendants()));
+        }
     }
 
     private static boolean send(String signal, Stream<ProcessHandle> receivers)
@@ -159,13 +181,20 @@ public final class LoggedProcess implements AutoCloseable {
                 lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
     }
 
-    /** Kills the process and its descendants with SIGKILL, if it runs, and waits until it has ended. */
-    @Override
-    public void close() {
+    /** Sends SIGKILL to the process and its descendants, if it runs. Does not wait. */
+    public void kill() {
         if (isAlive()) {
             List<ProcessHandle> descendants = process().descendants().toList();
             process().destroyForcibly();
             descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** {@linkplain #kill Kills} the process, if it runs, and waits until it has ended. */
+    @Override
+    public void close() {
+        if (isAlive()) {
+            kill();
             awaitExit();
         }
     }

@@ -8,8 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The name and the URLs of a member that a test starts. Jangada and etcd take the same flags for them. */
-public record MemberUrls(String name, String clientUrl, String peerUrl) {
+/**
+ * The name and the URLs of a member that a test starts. Jangada and etcd take the same flags for them.
+ *
+ * @param peerUrl the URL to which the other members connect
+ * @param listenPeerUrl differs from {@code peerUrl} if the member is behind a proxy
+ */
+public record MemberUrls(String name, String clientUrl, String peerUrl, String listenPeerUrl) {
+    /** A member that its peers reach directly. */
+    public MemberUrls(String name, String clientUrl, String peerUrl) {
+        this(name, clientUrl, peerUrl, peerUrl);
+    }
+
     /** A member at free ports of loopback, without TLS. */
     public static MemberUrls free(String name) throws IOException {
         List<Integer> ports = FreePorts.reserve(2);
@@ -26,7 +36,7 @@ public record MemberUrls(String name, String clientUrl, String peerUrl) {
     public List<String> flags(Path dataDir, List<MemberUrls> initialCluster) {
         List<String> flags = new ArrayList<>(restoreFlags(dataDir, initialCluster));
         flags.addAll(List.of("--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl));
+                "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + listenPeerUrl));
         return flags;
     }
 

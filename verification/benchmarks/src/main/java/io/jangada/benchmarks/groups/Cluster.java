@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.groups;
 
-import io.jangada.benchmarks.load.Beginnings;
 import io.jangada.benchmarks.load.Directories;
+import io.jangada.harness.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class Cluster implements AutoCloseable {
     private final int groupCount;
     private final Settings settings;
     private final Path home;
-    private final List<Integer> ports = Beginnings.freePorts(HOSTS);
+    private final List<Integer> ports = FreePorts.reserve(HOSTS);
     /** The running hosts, by their numbers. */
     private final Map<Integer, HostProcess> hosts = new TreeMap<>();
 

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.groups;
 
+import io.jangada.harness.LoggedProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,9 +29,7 @@ final class HostProcess {
 
     /** Starts {@code command}, and appends its error output to {@code log}. */
     HostProcess(List<String> command, Path log) throws IOException {
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+        process = LoggedProcess.atFullSpeed(log).pipeOutput().start(command, List.of()).process();
         questions = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
         Thread.ofPlatform().daemon().start(this::readAnswers);
     }

@@ -4,6 +4,8 @@ package io.jangada.benchmarks.large;
 import io.jangada.benchmarks.load.Directories;
 import io.jangada.benchmarks.servers.Certificates;
 import io.jangada.benchmarks.servers.Cluster;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -62,16 +63,13 @@ final class Members implements AutoCloseable {
         }
         long quotaBytes = Math.max(QUOTA_BYTES_MIN,
                 QUOTA_FACTOR * options.keyCount() * Requests.VALUE_BYTES);
+        List<String> flags = urls(member).flags(dataDir(member), initialCluster(member));
+        // With TLS, etcd serves gRPC faster on a port that does not serve HTTP too.
+        flags.addAll(List.of("--listen-client-http-urls=" + url(clientPort(member) + 2),
+                "--quota-backend-bytes=" + quotaBytes,
+                "--initial-cluster-state=" + (joins(member) ? "existing" : "new")));
         launch(name(member),
-                List.of(wrapper(member), server.serve(), identity(member), tls.serverFlags(),
-                        List.of("--listen-client-urls=" + clientUrl(member),
-                                "--advertise-client-urls=" + clientUrl(member),
-                                "--listen-peer-urls=" + peerUrl(member),
-                                // With TLS, etcd serves gRPC faster on a port that does not serve HTTP too.
-                                "--listen-client-http-urls=" + url(clientPort(member) + 2),
-                                "--quota-backend-bytes=" + quotaBytes,
-                                "--initial-cluster-state=" + (joins(member) ? "existing" : "new")),
-                        options.flags));
+                List.of(wrapper(member), server.serve(), flags, tls.serverFlags(), options.flags));
     }
 
     /** Waits until {@code member} serves, and returns a connection to it. */
@@ -90,15 +88,17 @@ final class Members implements AutoCloseable {
 
     /** Saves a backup of the first member. The tool is a client, and has no memory limit. */
     void save() throws IOException, InterruptedException {
-        runTool("save", List.of(server.save(backup()), List.of("--endpoints=" + clientUrl(FIRST),
-                "--cacert=" + home.resolve("ca.crt"), "--cert=" + home.resolve("member.crt"),
-                "--key=" + home.resolve("member.key"))));
+        runTool("save",
+                List.of(server.save(backup()), List.of("--endpoints=" + urls(FIRST).clientUrl(),
+                        "--cacert=" + home.resolve("ca.crt"),
+                        "--cert=" + home.resolve("member.crt"),
+                        "--key=" + home.resolve("member.key"))));
     }
 
     /** Creates the directory of the restored member, within that member's memory limit. */
     void restore() throws IOException, InterruptedException {
-        runTool("restore",
-                List.of(wrapper(RESTORED), server.restore(backup()), identity(RESTORED)));
+        runTool("restore", List.of(wrapper(RESTORED), server.restore(backup()),
+                urls(RESTORED).restoreFlags(dataDir(RESTORED), initialCluster(RESTORED))));
     }
 
     /** Shuts {@code member} down with SIGTERM. */
@@ -114,12 +114,12 @@ final class Members implements AutoCloseable {
     void delete(int member) throws IOException, InterruptedException {
         stop(member);
         if (hasData(member)) {
-            Directories.remove(home.resolve(name(member)));
+            Directories.remove(dataDir(member));
         }
     }
 
     boolean hasData(int member) {
-        return Files.exists(home.resolve(name(member)));
+        return Files.exists(dataDir(member));
     }
 
     Path backup() {
@@ -172,19 +172,23 @@ final class Members implements AutoCloseable {
     }
 
     private Process launch(String name, List<List<String>> words) throws IOException {
-        Process process = new ProcessBuilder(words.stream().flatMap(List::stream).toList())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name))).start();
+        Process process = LoggedProcess.atFullSpeed(log(name))
+                .start(words.stream().flatMap(List::stream).toList(), List.of()).process();
         processes.put(name, process);
         return process;
     }
 
-    private List<String> identity(int member) {
-        return List.of("--name=" + name(member), "--data-dir=" + home.resolve(name(member)),
-                "--initial-advertise-peer-urls=" + peerUrl(member),
-                IntStream.rangeClosed(joins(member) ? FIRST : member, member)
-                        .mapToObj(one -> name(one) + "=" + peerUrl(one))
-                        .collect(Collectors.joining(",", "--initial-cluster=", "")));
+    private MemberUrls urls(int member) {
+        return new MemberUrls(name(member), url(clientPort(member)), peerUrl(member));
+    }
+
+    private List<MemberUrls> initialCluster(int member) {
+        return IntStream.rangeClosed(joins(member) ? FIRST : member, member).mapToObj(this::urls)
+                .toList();
+    }
+
+    private Path dataDir(int member) {
+        return home.resolve(name(member));
     }
 
     private List<String> wrapper(int member) {
@@ -208,16 +212,12 @@ final class Members implements AutoCloseable {
         return member == RESTORED ? "restored" : "member" + (member + 1);
     }
 
-    private File log(String name) {
-        return home.resolve(name + ".log").toFile();
+    private Path log(String name) {
+        return home.resolve(name + ".log");
     }
 
     String peerUrl(int member) {
         return url(clientPort(member) + 1);
-    }
-
-    private String clientUrl(int member) {
-        return url(clientPort(member));
     }
 
     private int clientPort(int member) {

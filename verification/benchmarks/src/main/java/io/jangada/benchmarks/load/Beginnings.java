@@ -2,38 +2,18 @@
 package io.jangada.benchmarks.load;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Helpers for starting a group: they find free ports and the leader. Stateless. */
+/** Finds the leader of a group that starts. Stateless. */
 public final class Beginnings {
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_MILLIS = 20;
 
     private Beginnings() {}
-
-    /**
-     * Returns {@code count} ports of the loopback address on which nobody was listening a moment
-     * ago.
-     */
-    public static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
-    }
 
     /**
      * Returns the members with the leader first. Blocks until there is one.

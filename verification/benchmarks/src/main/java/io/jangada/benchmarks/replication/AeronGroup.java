@@ -3,6 +3,7 @@ package io.jangada.benchmarks.replication;
 
 import io.jangada.benchmarks.load.Beginnings;
 import io.jangada.benchmarks.load.Completion;
+import io.jangada.harness.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class AeronGroup implements ReplicatedGroup {
 
     static AeronGroup open(Path directory, byte[] payload)
             throws IOException, InterruptedException {
-        List<Integer> ports = Beginnings.freePorts(3 * AeronMember.PORT_COUNT);
+        List<Integer> ports = FreePorts.reserve(3 * AeronMember.PORT_COUNT);
         AtomicBoolean resting = new AtomicBoolean();
         List<AeronMember> started = new ArrayList<>();
         try {

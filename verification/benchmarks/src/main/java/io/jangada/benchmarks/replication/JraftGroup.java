@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.jangada.benchmarks.load.Beginnings;
 import io.jangada.benchmarks.load.Completion;
 import io.jangada.benchmarks.load.JraftCount;
+import io.jangada.harness.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class JraftGroup implements ReplicatedGroup {
 
     static JraftGroup open(Path directory, byte[] payload)
             throws IOException, InterruptedException {
-        List<PeerId> peers = Beginnings.freePorts(3).stream()
+        List<PeerId> peers = FreePorts.reserve(3).stream()
                 .map(port -> new PeerId("127.0.0.1", port))
                 .toList();
         List<Running> members = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.jangada.benchmarks.load.Completion;
 import io.jangada.benchmarks.load.Proposer;
 import io.jangada.benchmarks.load.RatisCount;
 import io.jangada.benchmarks.load.RatisProposer;
+import io.jangada.harness.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class RatisGroup implements ReplicatedGroup {
     static RatisGroup open(Path directory, byte[] payload)
             throws IOException, InterruptedException {
         List<RaftPeer> peers = new ArrayList<>();
-        for (int port : Beginnings.freePorts(3)) {
+        for (int port : FreePorts.reserve(3)) {
             peers.add(RaftPeer.newBuilder().setId("member" + port)
                     .setAddress("127.0.0.1:" + port).build());
         }

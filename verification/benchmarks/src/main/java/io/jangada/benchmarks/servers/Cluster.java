@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.servers;
 
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -98,25 +99,16 @@ public final class Cluster implements AutoCloseable {
     }
 
     private Process start(int member) throws IOException {
-        List<String> words = new ArrayList<>(program);
-        words.addAll(List.of("--name", "m" + member,
-                "--data-dir", home.resolve("m" + member + "-" + generation).toString(),
-                "--listen-client-urls", url(clientPort(member)),
-                "--advertise-client-urls", url(clientPort(member)),
-                "--listen-peer-urls", url(peerPort(member)),
-                "--initial-advertise-peer-urls", peerUrl(member),
-                "--initial-cluster", IntStream.range(0, members)
-                        .mapToObj(one -> "m" + one + "=" + peerUrl(one))
-                        .collect(Collectors.joining(","))));
+        List<String> flags = urls(member).flags(home.resolve("m" + member + "-" + generation),
+                IntStream.range(0, members).mapToObj(this::urls).toList());
         if (tls != null) {
-            words.addAll(tls.serverFlags());
+            flags.addAll(tls.serverFlags());
         }
         if (hasHttpPorts) {
-            words.add("--listen-client-http-urls=" + httpUrl(member));
+            flags.add("--listen-client-http-urls=" + httpUrl(member));
         }
-        return new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(
-                ProcessBuilder.Redirect.appendTo(home.resolve("m" + member + ".log").toFile()))
-                .start();
+        return LoggedProcess.atFullSpeed(home.resolve("m" + member + ".log")).start(program, flags)
+                .process();
     }
 
     /** The processes of the members that were started and not killed. */
@@ -168,8 +160,10 @@ public final class Cluster implements AutoCloseable {
         return clientPort(member) + 1;
     }
 
-    private String peerUrl(int member) {
-        return url(relays.isEmpty() ? peerPort(member) : relays.get(member).port());
+    private MemberUrls urls(int member) {
+        return new MemberUrls("m" + member, url(clientPort(member)),
+                url(relays.isEmpty() ? peerPort(member) : relays.get(member).port()),
+                url(peerPort(member)));
     }
 
     String httpUrl(int member) {

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.proof.torture;
 
+import io.jangada.harness.MemberUrls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 final class Cluster implements AutoCloseable {
     /** The entries between snapshots, and behind one. Low, so that a member that was away for some time receives a snapshot. */
     static final String SNAPSHOT_COUNT = "1000";
-    private static final int PORTS_EACH = 2;
 
     private final List<Member> members = new ArrayList<>();
     private final List<PeerProxy> proxies = new ArrayList<>();
@@ -36,17 +35,19 @@ final class Cluster implements AutoCloseable {
                 throw new IOException(plan.folder() + " is not empty");
             }
         }
-        List<Member.Address> addresses = freeAddresses(plan.members());
         Dialler dialler = new Dialler(plan.members(), this::process);
+        List<MemberUrls> all = new ArrayList<>();
         for (int i = 0; i < plan.members(); i++) {
-            proxies.add(PeerProxy.open(i, addresses.get(i).peerPort(), links, dialler::member,
-                    plan.seed() + i));
+            MemberUrls free = MemberUrls.free("m" + (i + 1));
+            proxies.add(PeerProxy.open(i, URI.create(free.peerUrl()).getPort(), links,
+                    dialler::member, plan.seed() + i));
+            all.add(new MemberUrls(free.name(), free.clientUrl(),
+                    "http://127.0.0.1:" + proxies.getLast().port(), free.peerUrl()));
         }
-        for (int i = 0; i < plan.members(); i++) {
-            Member.Address address = addresses.get(i);
-            members.add(new Member(address, command(plan, addresses, i),
-                    plan.folder().resolve(address.name()),
-                    plan.folder().resolve(address.name() + ".log")));
+        for (MemberUrls urls : all) {
+            Path folder = plan.folder().resolve(urls.name());
+            members.add(new Member(urls, command(plan, urls.flags(folder.resolve("data"), all)),
+                    folder, plan.folder().resolve(urls.name() + ".log")));
         }
     }
 
@@ -54,48 +55,13 @@ final class Cluster implements AutoCloseable {
         return members.get(member).process();
     }
 
-    private List<String> command(Plan plan, List<Member.Address> addresses, int member) {
-        Member.Address address = addresses.get(member);
-        List<String> all = new ArrayList<>();
-        for (int i = 0; i < addresses.size(); i++) {
-            all.add(addresses.get(i).name() + "=" + peerUrl(i));
-        }
+    private static List<String> command(Plan plan, List<String> flags) {
         List<String> command = new ArrayList<>(plan.server());
-        command.addAll(List.of("--name", address.name(),
-                "--data-dir", plan.folder().resolve(address.name()).resolve("data").toString(),
-                "--listen-client-urls", address.clientUrl(),
-                "--advertise-client-urls", address.clientUrl(),
-                "--listen-peer-urls", "http://127.0.0.1:" + address.peerPort(),
-                "--initial-advertise-peer-urls", peerUrl(member),
-                "--initial-cluster", String.join(",", all),
-                "--initial-cluster-token", "torture-" + plan.seed(),
+        // The server may be a user's script, which expects each value as a separate argument.
+        flags.forEach(flag -> command.addAll(List.of(flag.split("=", 2))));
+        command.addAll(List.of("--initial-cluster-token", "torture-" + plan.seed(),
                 "--snapshot-count", SNAPSHOT_COUNT));
         return command;
-    }
-
-    private String peerUrl(int member) {
-        return "http://127.0.0.1:" + proxies.get(member).port();
-    }
-
-    /** Holds all sockets open at the same time, so that each port is different. */
-    private static List<Member.Address> freeAddresses(int size) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < PORTS_EACH * size; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Member.Address> addresses = new ArrayList<>();
-            for (int i = 0; i < size; i++) {
-                addresses.add(new Member.Address("m" + (i + 1),
-                        sockets.get(PORTS_EACH * i).getLocalPort(),
-                        sockets.get(PORTS_EACH * i + 1).getLocalPort()));
-            }
-            return addresses;
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 
     List<Member> members() {

@@ -7,47 +7,32 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
 import io.jangada.server.config.FlagValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A member that runs as a process, and a connection that sends each request only once. A lock guards the process, because the thread that
- * makes faults and the end of the run both change it. Everything else is immutable or thread-safe.
+ * A member that runs as a process, and a connection that sends each request only once. Thread-safe: its monitor keeps the thread that
+ * makes faults from starting the process after the run has ended.
  */
 final class Member implements AutoCloseable {
     private static final long STATUS_MILLIS_MAX = 1_000;
     private static final int LOG_LINES = 5;
 
-    /**
-     * Where a member listens on loopback.
-     *
-     * @param name the member's name
-     * @param clientPort the port for clients
-     * @param peerPort the port to which the member's proxy connects
-     */
-    record Address(String name, int clientPort, int peerPort) {
-        String clientUrl() {
-            return "http://127.0.0.1:" + clientPort;
-        }
-    }
-
-    private final Address address;
+    private final String name;
     private final List<String> command;
     private final Path dataFolder;
     private final Path log;
     private final ManagedChannel channel;
-    private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable Process process;
+    private final LoggedProcess process;
     private boolean closed;
 
     /**
@@ -57,17 +42,21 @@ final class Member implements AutoCloseable {
      * @param dataFolder the folder for its data
      * @param log the file for its output
      */
-    Member(Address address, List<String> command, Path dataFolder, Path log) {
-        this.address = address;
+    Member(MemberUrls urls, List<String> command, Path dataFolder, Path log) {
+        name = urls.name();
         this.command = List.copyOf(command);
         this.dataFolder = dataFolder;
         this.log = log;
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", address.clientPort()).usePlaintext()
+        process = LoggedProcess.atFullSpeed(log);
+        FlagValues.removeFrom(process.environment());
+        // A variable and no flag: etcd 3.4 refuses the flag, but only warns of the variable.
+        process.environment().put("ETCD_SNAPSHOT_CATCHUP_ENTRIES", Cluster.SNAPSHOT_COUNT);
+        channel = NettyChannelBuilder.forTarget(urls.endpoint()).usePlaintext()
                 .disableRetry().maxInboundMessageSize(Integer.MAX_VALUE).build();
     }
 
     String name() {
-        return address.name();
+        return name;
     }
 
     Path dataFolder() {
@@ -88,65 +77,28 @@ final class Member implements AutoCloseable {
      *
      * @param before a program, with its arguments, that runs the member's command
      */
-    void start(List<String> before) throws IOException {
-        List<String> all = new ArrayList<>(before);
-        all.addAll(command);
-        lock.lock();
-        try {
-            if (!closed && (process == null || !process.isAlive())) {
-                ProcessBuilder builder = new ProcessBuilder(all).redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-                FlagValues.removeFrom(builder.environment());
-                // A variable and no flag: etcd 3.4 refuses the flag, but only warns of the variable.
-                builder.environment().put("ETCD_SNAPSHOT_CATCHUP_ENTRIES", Cluster.SNAPSHOT_COUNT);
-                process = builder.start();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void start(List<String> before) throws IOException {
+        if (!closed && !process.isAlive()) {
+            process.start(before, command).process().getOutputStream().close();
         }
     }
 
     /** Kills the process and its children with SIGKILL, and waits until the process has ended. */
     void kill() throws InterruptedException {
-        Optional<ProcessHandle> present = process();
-        if (present.isPresent()) {
-            List<ProcessHandle> all = new ArrayList<>(present.get().descendants().toList());
-            all.add(present.get());
-            all.forEach(ProcessHandle::destroyForcibly);
-            Process gone;
-            lock.lock();
-            try {
-                gone = process;
-            } finally {
-                lock.unlock();
-            }
-            if (gone != null) {
-                gone.waitFor();
-            }
+        if (process.isAlive()) {
+            process.kill();
+            process.process().waitFor();
         }
     }
 
     /** Sends a signal, STOP or CONT, to the process and its children. */
-    void signal(String name) throws IOException, InterruptedException {
-        Optional<ProcessHandle> present = process();
-        if (present.isPresent()) {
-            List<String> kill = new ArrayList<>(List.of("kill", "-" + name));
-            kill.add(Long.toString(present.get().pid()));
-            present.get().descendants().forEach(child -> kill.add(Long.toString(child.pid())));
-            new ProcessBuilder(kill).redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();
-        }
+    void signal(String signal) throws IOException, InterruptedException {
+        process.signalAll(signal);
     }
 
     /** The process, if it is running. */
     Optional<ProcessHandle> process() {
-        lock.lock();
-        try {
-            return Optional.ofNullable(process).filter(Process::isAlive).map(Process::toHandle);
-        } finally {
-            lock.unlock();
-        }
+        return process.isAlive() ? Optional.of(process.process().toHandle()) : Optional.empty();
     }
 
     boolean isAlive() {
@@ -183,17 +135,9 @@ final class Member implements AutoCloseable {
 
     /** Kills the process with SIGKILL. It cannot be started again. */
     @Override
-    public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            if (process != null) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void close() {
+        closed = true;
+        process.kill();
         channel.shutdownNow();
     }
 }
