@@ -2,7 +2,6 @@
 package io.jangada.benchmarks.outages;
 
 import io.jangada.benchmarks.servers.Cluster;
-import io.jangada.benchmarks.servers.Relay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,18 +111,12 @@ public final class Outages implements Callable<Integer> {
             long beginNanos = System.nanoTime();
             switch (fault) {
                 case KILL -> cluster.kill(leader);
-                case DROP -> dropAt(cluster.relays());
-                case DROP_AT_PORT -> dropAt(List.of(cluster.relays().get(leader)));
+                case DROP -> cluster.dropAt(member -> true, LOSSY);
+                case DROP_AT_PORT -> cluster.dropAt(member -> member == leader, LOSSY);
             }
             Thread.sleep(AFTER);
             return writers.longestGapSince(beginNanos);
         }
-    }
-
-    private static void dropAt(List<Relay> relays) throws InterruptedException {
-        relays.forEach(relay -> relay.lossy(true));
-        Thread.sleep(LOSSY);
-        relays.forEach(relay -> relay.lossy(false));
     }
 
     private static double median(long[] values) {

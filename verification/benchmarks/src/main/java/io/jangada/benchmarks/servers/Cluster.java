@@ -3,6 +3,7 @@ package io.jangada.benchmarks.servers;
 
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
+import io.jangada.harness.TcpProxy;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +24,16 @@ public final class Cluster implements AutoCloseable {
     public static final int PORTS_PER_MEMBER = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final int PIECE_BYTES_MAX = 48 << 10;
 
     private final List<String> program;
     private final Path home;
     private final int basePort;
     private final int members;
     private final Map<Integer, Process> processes = new TreeMap<>();
-    private final List<Relay> relays = new ArrayList<>();
+    private final List<TcpProxy> relays = new ArrayList<>();
+    /** Written by the main thread, read by the relays. */
+    private volatile IntPredicate isLossy = member -> false;
     private final int valueBytes;
     private List<Client> clients = List.of();
     private @Nullable Certificates tls;
@@ -70,13 +76,25 @@ public final class Cluster implements AutoCloseable {
     /** Puts relays between the members. Call it before they start. */
     public void addRelays() throws IOException {
         for (int member = 0; member < members; member++) {
-            relays.add(new Relay(peerPort(member) + 1, peerPort(member)));
+            relays.add(relay(member));
         }
     }
 
-    /** The relay in front of each member; none before {@link #addRelays}. */
-    public List<Relay> relays() {
-        return List.copyOf(relays);
+    private TcpProxy relay(int member) throws IOException {
+        TcpProxy.Filter filter = (piece, count) -> !isLossy.test(member)
+                || ThreadLocalRandom.current().nextBoolean();
+        return new TcpProxy(peerPort(member) + 1, peerPort(member),
+                connection -> connection.forward(PIECE_BYTES_MAX, filter, filter));
+    }
+
+    /**
+     * Blocks for {@code span}. Meanwhile, the relays of the {@code chosen} members drop each read with a chance of one half, like the fault
+     * "dropPeerNetwork" in etcd's robustness tests.
+     */
+    public void dropAt(IntPredicate chosen, Duration span) throws InterruptedException {
+        isLossy = chosen;
+        Thread.sleep(span);
+        isLossy = member -> false;
     }
 
     /** Starts the members that do not run, and waits until each takes writes. After a crash, all start without data. */
@@ -177,7 +195,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         killAll();
-        for (Relay relay : relays) {
+        for (TcpProxy relay : relays) {
             relay.close();
         }
     }

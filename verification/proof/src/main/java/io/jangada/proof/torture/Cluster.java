@@ -2,6 +2,7 @@
 package io.jangada.proof.torture;
 
 import io.jangada.harness.MemberUrls;
+import io.jangada.harness.TcpProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -9,10 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * A cluster of members on free ports of loopback. Members reach each other only through {@link PeerProxy}. Immutable, apart from the state
+ * A cluster of members on free ports of loopback. Members reach each other only through {@link TcpProxy}. Immutable, apart from the state
  * of its members and links.
  */
 final class Cluster implements AutoCloseable {
@@ -20,7 +22,7 @@ final class Cluster implements AutoCloseable {
     static final String SNAPSHOT_COUNT = "1000";
 
     private final List<Member> members = new ArrayList<>();
-    private final List<PeerProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final Links links = new Links();
 
     /**
@@ -39,8 +41,8 @@ final class Cluster implements AutoCloseable {
         List<MemberUrls> all = new ArrayList<>();
         for (int i = 0; i < plan.members(); i++) {
             MemberUrls free = MemberUrls.free("m" + (i + 1));
-            proxies.add(PeerProxy.open(i, URI.create(free.peerUrl()).getPort(), links,
-                    dialler::member, plan.seed() + i));
+            proxies.add(new TcpProxy(0, URI.create(free.peerUrl()).getPort(), new LinkFaults(i,
+                    links, dialler::member, new SplittableRandom(plan.seed() + i))));
             all.add(new MemberUrls(free.name(), free.clientUrl(),
                     "http://127.0.0.1:" + proxies.getLast().port(), free.peerUrl()));
         }
@@ -89,7 +91,7 @@ final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         members.forEach(Member::close);
-        for (PeerProxy proxy : proxies) {
+        for (TcpProxy proxy : proxies) {
             proxy.close();
         }
     }

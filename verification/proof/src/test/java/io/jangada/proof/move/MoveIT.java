@@ -27,12 +27,14 @@ import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.TcpProxy;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -334,9 +336,15 @@ class MoveIT {
 
     /* The target hears nothing while the source is closed, so the switch cannot end its comparison. */
     private void reopensTheSourceAfterTooLongAPause(Site jangada, Site etcd) throws IOException {
-        try (var proxy = new HoldingProxy(URI.create(etcd.endpoints()), () -> isFenced(jangada))) {
-            assertThat(sites
-                    .migrate("switch", jangada, proxy.endpoint(), "--max-pause=1s", "--wait=3m")
+        try (var proxy = new TcpProxy(0, URI.create(etcd.endpoints()).getPort(), connection -> {
+            var isHeld = new AtomicBoolean(); // A stream that has lost bytes stays silent.
+            connection.forward(1 << 16, (piece, count) -> {
+                isHeld.set(isHeld.get() || isFenced(jangada));
+                return !isHeld.get();
+            }, TcpProxy.Filter.PASS);
+        })) {
+            String endpoint = "https://127.0.0.1:" + proxy.port();
+            assertThat(sites.migrate("switch", jangada, endpoint, "--max-pause=1s", "--wait=3m")
                     .exits(1)).contains("the source is open again: the pause has exceeded 1s");
         }
         assertThat(isFenced(jangada)).isFalse();

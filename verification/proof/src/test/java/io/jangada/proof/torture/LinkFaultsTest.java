@@ -4,6 +4,7 @@ package io.jangada.proof.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.harness.TcpProxy;
 import io.jangada.proof.torture.Links.Link;
 import io.jangada.proof.torture.Links.Rule;
 import java.io.IOException;
@@ -13,12 +14,13 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the proxy with real sockets on loopback: member 1 sends to member 0 through the proxy, and gets answers. */
-class PeerProxyTest {
+class LinkFaultsTest {
     private static final Link THERE = new Link(1, 0);
     private static final Link BACK = new Link(0, 1);
     private static final byte[] HELLO = {104, 101, 108, 108, 111};
@@ -27,11 +29,12 @@ class PeerProxyTest {
 
     private final Links links = new Links();
     private final ServerSocket member;
-    private final PeerProxy proxy;
+    private final TcpProxy proxy;
 
-    PeerProxyTest() throws IOException {
+    LinkFaultsTest() throws IOException {
         member = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-        proxy = PeerProxy.open(0, member.getLocalPort(), links, (from, to) -> 1, 7);
+        proxy = new TcpProxy(0, member.getLocalPort(),
+                new LinkFaults(0, links, (from, to) -> 1, new SplittableRandom(7)));
     }
 
     /** Both ends of a connection through the proxy. */
