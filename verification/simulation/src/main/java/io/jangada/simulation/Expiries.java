@@ -10,6 +10,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Adds lease expiries to the history, since no client requests them. Checks that no lease expires
@@ -26,6 +27,9 @@ final class Expiries {
     private final Map<Long, Lease> leases = new HashMap<>();
     /** For each lease, the time at which the cluster stored its checkpoint. */
     private final Map<Long, Long> checkpointNanos = new HashMap<>();
+    /** For each renewed lease that still has an older checkpoint, the index by which the log must remove it. */
+    private final Map<Long, Long> removalIndexMax = new TreeMap<>();
+    private long appliedIndex;
 
     private record Lease(long ttlSeconds, long sinceNanos, long grantIndex) {}
 
@@ -40,6 +44,8 @@ final class Expiries {
      * store's revision after its {@code entry}.
      */
     void applied(InternalRaftRequest request, EntryId entry, long revision) {
+        checkRemovals(entry.index() - 1);
+        appliedIndex = entry.index();
         long term = entry.term();
         if (request.hasLeaseGrant()) {
             leases.put(request.getLeaseGrant().getID(),
@@ -66,20 +72,32 @@ final class Expiries {
             checkpointNanos.put(checkpoint.getID(), clock.nanos());
         } else {
             checkpointNanos.remove(checkpoint.getID());
+            removalIndexMax.remove(checkpoint.getID());
         }
     }
 
     /**
      * Records a keep-alive whose answer reached the client, and checks that it removed any older
-     * checkpoint.
+     * checkpoint. The leader answers once the removal is committed, so that entry may still be unapplied (ADR 22).
+     *
+     * @param commitIndex the leader's, when it answered
      */
-    void keptAlive(long id, long ttlSeconds, long askedNanos) {
+    void keptAlive(long id, long ttlSeconds, long askedNanos, long commitIndex) {
         if (checkpointNanos.getOrDefault(id, Long.MAX_VALUE) < askedNanos) {
-            throw new Violation("a renewal removes the checkpoint",
-                    "lease " + id + " was renewed, and still has an older checkpoint");
+            removalIndexMax.merge(id, commitIndex, Math::min);
+            checkRemovals(appliedIndex);
         }
         leases.computeIfPresent(id, (ignored, lease) -> new Lease(ttlSeconds,
                 Math.max(lease.sinceNanos, askedNanos), lease.grantIndex));
+    }
+
+    private void checkRemovals(long applied) {
+        removalIndexMax.forEach((id, index) -> {
+            if (index <= applied) {
+                throw new Violation("a renewal removes the checkpoint",
+                        "lease " + id + " was renewed, and still has an older checkpoint");
+            }
+        });
     }
 
     private void expired(long id, long revision) {

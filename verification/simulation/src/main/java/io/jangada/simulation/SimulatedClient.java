@@ -104,10 +104,11 @@ final class SimulatedClient {
         SimulatedMember process = renewals.oneOf(processes);
         long askedNanos = world.loops().clock().nanos();
         world.later(renewals.span(QUICK, SLOW), () -> process.service().execute(
-                () -> process.leases().renew(lease,
-                        ttl -> ttl.ifPresent(seconds -> world.later(renewals.span(QUICK, SLOW),
-                                () -> expiries.keptAlive(lease, seconds, askedNanos))),
-                        () -> {})));
+                () -> process.leases().renew(lease, ttl -> ttl.ifPresent(seconds -> {
+                    long commitIndex = process.node().status().commit();
+                    world.later(renewals.span(QUICK, SLOW),
+                            () -> expiries.keptAlive(lease, seconds, askedNanos, commitIndex));
+                }), () -> {})));
     }
 
     private void ask(List<SimulatedMember> processes, Request request, Consumer<Response> then) {

@@ -15,10 +15,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseCheckpoint;
+import io.jangada.api.etcd.LeaseCheckpointRequest;
+import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.VersionRaise;
 import io.jangada.api.membership.Attributes;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
+import io.jangada.checker.history.History;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
@@ -541,5 +545,40 @@ class SimulatorScenariosTest {
         check.leads(2);
         messages.forEach(check::arrived);
         check.elected(2, 3);
+    }
+
+    /**
+     * A leader confirms a renewal once it has committed the removal of the lease's checkpoint, and all state machines lag. The check must
+     * wait for that entry, and for no later one.
+     */
+    @Test
+    void renewalNeedsOnlyTheCommitOfItsRemoval() {
+        Expiries inTime = withCheckpointAtIndex2();
+        inTime.keptAlive(7, 60, 1, 3);
+        inTime.applied(checkpoint(0), new EntryId(1, 3), 1);
+        assertThatNoException().isThrownBy(() -> inTime.keptAlive(7, 60, 1, 3));
+
+        Expiries late = withCheckpointAtIndex2();
+        late.keptAlive(7, 60, 1, 3);
+        assertThatThrownBy(() -> late.applied(checkpoint(0), new EntryId(1, 4), 1))
+                .hasMessageContaining("a renewal removes the checkpoint");
+        assertThatThrownBy(() -> withCheckpointAtIndex2().keptAlive(7, 60, 1, 2))
+                .hasMessageContaining("a renewal removes the checkpoint");
+    }
+
+    private static Expiries withCheckpointAtIndex2() {
+        Expiries expiries = new Expiries(History.builder(), new Marks(), () -> 0);
+        expiries.applied(InternalRaftRequest.newBuilder()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)).build(),
+                new EntryId(1, 1), 1);
+        expiries.applied(checkpoint(30), new EntryId(1, 2), 1);
+        return expiries;
+    }
+
+    private static InternalRaftRequest checkpoint(long seconds) {
+        var checkpoint = LeaseCheckpoint.newBuilder().setID(7).setRemainingTTL(seconds);
+        return InternalRaftRequest.newBuilder().setGrantIndexMax(1)
+                .setLeaseCheckpoint(LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint))
+                .build();
     }
 }
