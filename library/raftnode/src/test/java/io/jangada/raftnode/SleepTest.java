@@ -8,7 +8,6 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -237,7 +236,7 @@ class SleepTest {
     @Test
     void aHostWarnsOfAPeersGroupOnlyAfterItHasStoppedStartingGroups() throws IOException {
         Cluster cluster = sleeping();
-        try (LogLines log = new LogLines(UnknownGroups.class)) {
+        try (LogLines log = new LogLines("io.jangada.raftnode.messages.UnknownGroups")) {
             cluster.startGroup(1, 99, GroupStart.NEW);
             for (long group = 10; group < 15; group++) {
                 cluster.loops.runFor(WHILE);
