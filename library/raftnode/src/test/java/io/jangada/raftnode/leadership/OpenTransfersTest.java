@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class LeadershipTest {
+class OpenTransfersTest {
     private final TestGroup member = new TestGroup();
     private final Leadership leadership = new Leadership(member.group, event -> true,
             member.effects::add, new Sleep(member.group, member.effects::add, member.heartbeats));
