@@ -24,9 +24,9 @@ public final class TcpKeepAlive {
 
     private TcpKeepAlive() {}
 
-    /** Does nothing unless {@code channel} is a TCP socket. */
+    /** Does nothing unless {@code channel} is an open TCP socket. */
     public static void enable(Channel channel) {
-        if (!(channel instanceof SocketChannel)) {
+        if (!(channel instanceof SocketChannel) || !channel.isOpen()) {
             return;
         }
         ChannelConfig socket = channel.config();

@@ -2,6 +2,7 @@
 package io.jangada.network.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.jangada.network.tcp.NettyLoops;
 import io.netty.channel.Channel;
@@ -26,6 +27,15 @@ class TcpKeepAliveTest {
                     List.of(EpollChannelOption.TCP_KEEPIDLE, EpollChannelOption.TCP_KEEPINTVL,
                             EpollChannelOption.TCP_KEEPCNT));
         }
+    }
+
+    /** A network that is closing closes each new socket before its handlers are added. */
+    @Test
+    void closedSocketIsLeftAlone() {
+        Channel socket = new NioSocketChannel();
+        socket.unsafe().closeForcibly();
+
+        assertThatNoException().isThrownBy(() -> TcpKeepAlive.enable(socket));
     }
 
     private static void assertTimes(Channel socket, List<ChannelOption<Integer>> options) {
