@@ -45,6 +45,10 @@ final class LostMajority {
         }
         cluster.bringAllBack();
         checkOneHistory();
+        if (bed.chance.once(2)) { // Only now are all old members sure to be fenced.
+            emptyFencedMembers();
+            checkOneHistory();
+        }
         chooseAmongRivals();
         for (AgingHost host : cluster.hosts(group.outdated())) {
             host.leave(group);
