@@ -1,9 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * A client's session with a group that runs a {@link SessionStateMachine}. The group applies each
  * call exactly once, even if the client repeats a call whose result was unknown (Raft thesis 6.3).
  * Thread-safe: it uses one lock, which it holds briefly. Calls may overlap.
+ *
+ * <p>Most programs need only {@link #callOnce}, which opens sessions and retries by itself.
  *
  * <p>An unused session expires. The proposing members' wall clocks decide this: if one is ahead of
  * the others by more than {@link SessionLimits#idleMax}, it makes the others' sessions expire.
@@ -31,6 +36,32 @@ public final class Session<R> {
         this.id = id;
         this.clock = clock;
         calls = new OpenCalls(id, node.running().sessions().firstCallNumber(), OPEN_MAX, clock);
+    }
+
+    /**
+     * Lets the group apply {@code command} exactly once. The member retries the call in a session of its own, across changes of the leader.
+     * The group may apply calls that overlap in any order. The node loop completes the future; cancelling it does not stop the call.
+     *
+     * @param within the time for all attempts together, rounded up to the group's next tick
+     * @return {@code Refused} only if no attempt was applied, or ever will be. {@code Unknown} if an attempt is in doubt, and the time has
+     *     passed, the session has expired, or this member has stopped or left the group. A further call could then apply the command again
+     * @throws IllegalArgumentException if the command is too large, or {@code within} is not from 1 ns to 365 days
+     */
+    public static <R> CompletableFuture<ProposalResult<R>> callOnce(RaftNode<SessionAnswer<R>> node,
+            Bytes command, Duration within) {
+        return callOnce(node, command, 1, within);
+    }
+
+    /** Like {@link #callOnce(RaftNode, Bytes, Duration)}. The call waits until all members know {@code version} of the program. */
+    @SuppressWarnings("unchecked") // The result is taken out of a SessionAnswer<R>.
+    public static <R> CompletableFuture<ProposalResult<R>> callOnce(RaftNode<SessionAnswer<R>> node,
+            Bytes command, int version, Duration within) {
+        if (!within.isPositive() || within.toDays() > 365) {
+            throw new IllegalArgumentException(
+                    "within is " + within + ", not from 1 ns to 365 days");
+        }
+        return node.running().ownSession().call(requireNonNull(command, "command"), version, within)
+                .thenApply(result -> (ProposalResult<R>) result);
     }
 
     /**

@@ -301,6 +301,11 @@ class EmbeddingTutorialTest {
         assertThat(plain).isInstanceOfSatisfying(ProposalResult.Applied.class,
                 applied -> assertThat(applied.result())
                         .isEqualTo(new SessionAnswer.Answered<>(6)));
+
+        RaftNode<SessionAnswer<Integer>> node = nodes.get(1);
+        ProposalResult<Integer> once = Session
+                .callOnce(node, Bytes.utf8("apples 5"), Duration.ofSeconds(30)).join();
+        assertThat(tell(once)).isEqualTo("now 11");
     }
 
     @Test

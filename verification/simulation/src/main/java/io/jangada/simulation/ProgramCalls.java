@@ -10,6 +10,7 @@ import io.jangada.raftnode.SessionCall;
 import io.jangada.raftnode.SessionOpening;
 import io.jangada.raftnode.SessionResult;
 import io.jangada.raftnode.SessionStateMachine;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,8 @@ final class ProgramCalls {
         RaftNode<SessionAnswer<String>> node = host.sessions().orElse(null);
         if (node == null || run.chance.once(5)) {
             propose(host, command, version);
+        } else if (run.chance.once(4)) {
+            callOnce(node, command, version);
         } else if (sessions.isEmpty() || run.chance.once(5)) {
             openSession(node);
         } else if (open.size() >= OPEN_MAX || (!open.isEmpty() && run.chance.once(3))) {
@@ -69,6 +72,17 @@ final class ProgramCalls {
                                         : applied.result()));
                     }
                 });
+    }
+
+    private void callOnce(RaftNode<SessionAnswer<String>> node, String command, int version) {
+        Duration within = run.chance.span(Duration.ofMillis(1), Duration.ofSeconds(15));
+        then(Session.callOnce(node, Bytes.utf8(command), version, within), result -> {
+            if (result instanceof ProposalResult.Applied<String> applied) {
+                run.history.acknowledged(command, applied.result());
+            } else if (result instanceof ProposalResult.Refused) {
+                run.history.refused(command);
+            }
+        });
     }
 
     private void openSession(RaftNode<SessionAnswer<String>> node) {

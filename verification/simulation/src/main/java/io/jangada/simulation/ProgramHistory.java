@@ -20,6 +20,7 @@ final class ProgramHistory {
 
     private final Map<String, Applied> applied = new HashMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
+    private final Set<String> refused = new TreeSet<>();
     private final List<RecoveryPlan> recoveries = new ArrayList<>();
 
     /** Returns the line of a {@link Ledger} for a command, which is also its result. */
@@ -40,6 +41,10 @@ final class ProgramHistory {
         acknowledged.add(result);
     }
 
+    void refused(String command) {
+        refused.add(command);
+    }
+
     void recovered(RecoveryPlan plan) {
         recoveries.add(plan);
     }
@@ -52,6 +57,11 @@ final class ProgramHistory {
                 throw new Violation("no command is doubled",
                         "member " + member + " repeats " + line);
             }
+        }
+        // A recovery in place may revive an entry that a lost leader had overruled.
+        if (recoveries.isEmpty() && refused.stream().anyMatch(commands::contains)) {
+            throw new Violation("a refused call is never applied", "member " + member + " has "
+                    + refused.stream().filter(commands::contains).toList());
         }
         Set<String> kept = Set.copyOf(lines);
         for (String line : acknowledged) {

@@ -213,6 +213,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
     private void fromApply(GroupEvent.FromApply news) {
         switch (news) {
             case GroupEvent.Applied done -> applied(done);
+            case GroupEvent.AttemptEnded attempt -> parts.ownSession.attemptEnded(attempt);
             case GroupEvent.Skipped(long index) -> parts.proposals.lost().unseenTo(index);
             case GroupEvent.ChangeCommitted committed -> putIntoForce(committed);
             case GroupEvent.ChangeApplied(ConfChange plain) -> parts.recovery.afterChange(plain);
@@ -246,6 +247,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void call(GroupEvent.Call call) {
         switch (call) {
+            case GroupEvent.CallOnce once -> parts.ownSession.requested(once);
             case GroupEvent.ReadAtIndex read -> parts.reads.waitFor(read.index(), read.result());
             case GroupEvent.ChangeMembers change -> parts.membership.requested(change);
             case GroupEvent.TransferLeadership transfer -> parts.leadership.transfer(transfer);

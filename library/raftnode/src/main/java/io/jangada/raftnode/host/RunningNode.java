@@ -32,6 +32,7 @@ import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.peers.PeerHealth;
+import io.jangada.raftnode.proposals.OwnSession;
 import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -97,6 +98,7 @@ public final class RunningNode<R> {
     final Recovery recovery;
 
     final SessionProposals<R> sessions;
+    final OwnSession ownSession;
     final Sleep sleep;
     final Outbox outbox;
     final LazyApplies applies;
@@ -174,6 +176,7 @@ public final class RunningNode<R> {
         leadership = new Leadership(group, loop, effects, sleep);
         sessions = new SessionProposals<>(group, proposals, setup, host.introductions.clocks(),
                 host.bursts);
+        ownSession = new OwnSession(group, loop, sessions, host.clock);
 
         // Work that may wait, and checks of the program.
         outbox = new Outbox(group, effects, host.network(), recovery.fence(), timeline,
@@ -183,7 +186,8 @@ public final class RunningNode<R> {
                 new OwnChecksum(guarded, setup, applier, applyLoop), host.settings.version(),
                 guarded.isComparable());
         diagnosis = new Diagnosis(recovery, host.peers);
-        all = List.of(sleep, outbox, applies, sessions, proposals, reads, recovery, membership, log,
+        all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
+                membership, log,
                 snapshots, comparisons, diagnosis, leadership);
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
@@ -309,6 +313,10 @@ public final class RunningNode<R> {
 
     public SessionProposals<R> sessions() {
         return sessions;
+    }
+
+    public OwnSession ownSession() {
+        return ownSession;
     }
 
     public Reads reads() {

@@ -32,6 +32,8 @@ public final class SessionProposals<R> implements GroupPart {
     private static final Logger LOGGER = Loggers.named("RaftNode");
     /** No session has this ID, and the table's time never goes back. */
     private static final SessionCommand NO_EFFECT = new SessionCommand.Renew(0, 0);
+    private static final int CALL_HEADER_BYTES = new SessionCommand.Call(0, 0, 0, 0, Bytes.EMPTY)
+            .encode().size();
 
     private final Group group;
     private final Proposals<R> proposals;
@@ -89,6 +91,18 @@ public final class SessionProposals<R> implements GroupPart {
     public int commandBytesMax() {
         return group.config().limits().proposalBytesMax()
                 - (sessions != null && sessions.isAdded() ? SessionSetup.MARK.size() : 0);
+    }
+
+    /** Throws if no session could propose a call of {@code command}. */
+    void checkCall(Bytes command) {
+        if (sessions == null) {
+            throw SessionSearch.hidden();
+        }
+        int bytesMax = commandBytesMax() - CALL_HEADER_BYTES;
+        if (command.size() > bytesMax) {
+            throw new IllegalArgumentException(
+                    "the command has " + command.size() + " bytes, more than " + bytesMax);
+        }
     }
 
     /** See {@link OpenCalls#firstNumber}. */

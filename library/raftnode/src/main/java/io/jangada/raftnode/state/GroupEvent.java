@@ -20,10 +20,12 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.loops.ApplyWaits;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -83,6 +85,15 @@ public sealed interface GroupEvent {
     sealed interface Call extends GroupEvent, Quiet {
         /** Gives the caller the result of a stopped group, unless it has one. Any thread. */
         void refuse();
+    }
+
+    /** A command for the member's own session. */
+    record CallOnce(Bytes command, int version, long deadlineNanos,
+            CompletableFuture<ProposalResult<?>> result) implements Call {
+        @Override
+        public void refuse() { // The group may have proposed the command just before it stopped.
+            result.complete(new ProposalResult.Unknown<>(UnknownCause.STOPPED, 0));
+        }
     }
 
     /** A stale read of an index that is not applied yet. {@code leader} is the one that its caller knew. */
@@ -261,6 +272,9 @@ public sealed interface GroupEvent {
 
     /** A change that the group itself has proposed has its result. */
     record ChangeEnded() implements FromApply {}
+
+    /** A proposal of the member's own session has its result. */
+    record AttemptEnded(long number, ProposalResult<?> result) implements FromApply, Quiet {}
 
     /** The state has reached the leader's snapshot. The state machine has restored it, unless it had all of its entries. */
     record Restored(AppliedState at, boolean hasReplacedState) implements FromApply {}
