@@ -5,7 +5,6 @@ import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.network.HostPort;
 import io.jangada.network.internal.TcpKeepAlive;
-import io.jangada.network.tls.TlsClient;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -13,7 +12,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
@@ -25,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the connections and the timers of a client. Immutable. */
-record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long attemptTimeoutNanos,
+record Dialer(IoThreads threads, long clusterId, @Nullable Tls tls, long attemptTimeoutNanos,
         Names names) {
 
     static final Names SYSTEM_NAMES = InetAddress::getAllByName;
@@ -37,6 +35,11 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long a
     /** Looks up the addresses of a name. Blocks. */
     interface Names {
         InetAddress[] lookUp(String name) throws IOException;
+    }
+
+    /** Creates the TLS context for a new connection. Its trust manager checks the host's name. Blocks. */
+    interface Tls {
+        SslContext context() throws IOException;
     }
 
     /** Runs {@code task} on the client's loop after a delay. */
@@ -56,7 +59,7 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long a
                         ? names.lookUp(address.host())
                         : new InetAddress[]{pinned};
                 InetAddress chosen = all[failureCount % all.length];
-                SslContext context = tls == null ? null : context(tls);
+                SslContext context = tls == null ? null : tls.context();
                 threads.maybeExecute(() -> bootstrap(address, context, connection)
                         .connect(chosen, address.port()).addListener(done -> {
                             if (!done.isSuccess()) {
@@ -80,15 +83,6 @@ record Dialer(IoThreads threads, long clusterId, @Nullable TlsClient tls, long a
                 threads.maybeExecute(() -> found.accept(List.of()));
             }
         });
-    }
-
-    /** Reads the files of {@code tls}. Blocks. */
-    static SslContext context(TlsClient tls) throws IOException {
-        SslContextBuilder builder = tls.context();
-        if (tls.trust() == TlsClient.Trust.AUTHORITIES) {
-            builder.endpointIdentificationAlgorithm("HTTPS"); // Netty 4.1 checks no name by default.
-        }
-        return builder.build();
     }
 
     private Bootstrap bootstrap(HostPort address, @Nullable SslContext context,

@@ -13,6 +13,7 @@ import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsClient;
+import io.jangada.network.tls.TlsManagers;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
 import java.io.IOException;
@@ -187,7 +188,7 @@ public final class RaftClient implements AutoCloseable {
     public static final class Builder {
         private final long clusterId;
         private final List<HostPort> seeds;
-        private @Nullable TlsClient tls;
+        private Dialer.@Nullable Tls tls;
         private Duration timeout = Duration.ofSeconds(15);
         private Duration attemptTimeout = Duration.ofSeconds(2);
         private int openCallsMax = 16_384;
@@ -201,7 +202,15 @@ public final class RaftClient implements AutoCloseable {
 
         /** Connects with TLS; by default, without. The client reads the files again for each new connection. */
         public Builder tls(TlsClient value) {
-            tls = requireNonNull(value, "tls");
+            requireNonNull(value, "tls");
+            tls = () -> value.context().build();
+            return this;
+        }
+
+        /** Like {@link #tls}, with Java's key stores or key managers. The later of the two calls counts. */
+        public Builder mutualTls(TlsManagers value) {
+            requireNonNull(value, "mutualTls");
+            tls = () -> value.contexts().dialer();
             return this;
         }
 
@@ -240,7 +249,7 @@ public final class RaftClient implements AutoCloseable {
          */
         public RaftClient open() throws IOException {
             if (tls != null) {
-                Dialer.context(tls);
+                tls.context();
             }
             return new RaftClient(this);
         }

@@ -13,6 +13,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.SessionLimits;
@@ -70,7 +71,13 @@ final class TestHosts implements AfterEachCallback {
     }
 
     TestHost open(long id, UnaryOperator<ClientService.Builder> settings) throws IOException {
-        RaftHost host = closing(RaftHost.builder(CLUSTER, id, directory.get().resolve("host" + id))
+        return open(id, host -> host, settings);
+    }
+
+    TestHost open(long id, UnaryOperator<RaftHostBuilder> options,
+            UnaryOperator<ClientService.Builder> settings) throws IOException {
+        RaftHost host = closing(options
+                .apply(RaftHost.builder(CLUSTER, id, directory.get().resolve("host" + id)))
                 .wal(new WalConfig(1 << 20, 64 << 20, 64 << 20)).listen(List.of(ANY_PORT)).open());
         ClientService service = closing(settings.apply(ClientService.builder(host, ANY_PORT)
                 .addresses(member -> get(member.id()).relay().address())).open());

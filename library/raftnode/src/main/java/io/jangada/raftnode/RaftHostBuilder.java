@@ -3,9 +3,11 @@ package io.jangada.raftnode;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
+import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TlsManagers;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
@@ -32,7 +34,7 @@ public final class RaftHostBuilder {
     private Path snapshotDirectory;
     private List<HostPort> listen = List.of();
     private @Nullable Network network;
-    private @Nullable PeerTls peerTls;
+    private @Nullable TlsSource peerTls;
     private Compression peerCompression = Compression.NONE;
     private long snapshotBytesPerSecondMax;
     private Disk disk = new FileDisk();
@@ -82,7 +84,13 @@ public final class RaftHostBuilder {
             System.getLogger(RaftHostBuilder.class.getName()).log(Level.WARNING, "peerTls is null,"
                     + " so connections to peers are not encrypted: pass a PeerTls, or omit the call");
         }
-        peerTls = value;
+        peerTls = value == null ? null : new TlsSource.Files(value);
+        return this;
+    }
+
+    /** Like {@link #peerTls}, with Java's key stores or key managers. The later of the two calls counts. */
+    public RaftHostBuilder mutualTls(TlsManagers value) {
+        peerTls = new TlsSource.Managers(Objects.requireNonNull(value, "mutualTls"));
         return this;
     }
 

@@ -7,8 +7,10 @@ import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
+import io.jangada.network.tls.TlsManagers;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
@@ -16,7 +18,6 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionAnswer;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +89,7 @@ public final class ClientService implements AutoCloseable {
     public static final class Builder {
         private final RaftHost host;
         private final HostPort listen;
-        private @Nullable PeerTls tls;
+        private @Nullable TlsSource tls;
         private @Nullable AdminAccess admin;
         private @Nullable Function<Member, HostPort> addresses;
         private int messageBytesMax = 1 << 20;
@@ -112,7 +113,13 @@ public final class ClientService implements AutoCloseable {
 
         /** Accepts only TLS; by default, only plain TCP. With {@link PeerTls#mutual}, each client needs a certificate. */
         public Builder tls(PeerTls value) {
-            tls = requireNonNull(value, "tls");
+            tls = new TlsSource.Files(requireNonNull(value, "tls"));
+            return this;
+        }
+
+        /** Like {@link #tls}, with Java's key stores or key managers. Each client needs a certificate. The later of the two calls counts. */
+        public Builder mutualTls(TlsManagers value) {
+            tls = new TlsSource.Managers(requireNonNull(value, "mutualTls"));
             return this;
         }
 
@@ -149,7 +156,7 @@ public final class ClientService implements AutoCloseable {
          */
         public ClientService open() throws IOException {
             if (admin != null && admin.needsCertificates()
-                    && (tls == null || !tls.trust().provesDialers())) {
+                    && (tls == null || !tls.provesDialers())) {
                 throw new IllegalArgumentException(
                         "admin names certificates, but the service demands none: call tls with PeerTls.mutual");
             }
@@ -164,7 +171,7 @@ public final class ClientService implements AutoCloseable {
                 ServedGroups groups = new ServedGroups(settings, known);
                 TlsContexts contexts = tls == null
                         ? null
-                        : TlsContexts.open(tls, threads.blocking(), InstantSource.system());
+                        : tls.open(threads.blocking());
                 ServicePort port = new ServicePort(
                         new ServiceParts(settings, threads, groups,
                                 new Administration(host, admin, known, warnings), warnings),

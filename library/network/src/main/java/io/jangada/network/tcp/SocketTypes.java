@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
+import io.jangada.network.internal.NettyCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
@@ -35,14 +36,17 @@ record SocketTypes(boolean isEpoll) {
             1 << 20);
 
     static SocketTypes of(EventLoopGroup loops) {
+        NettyCheck.requireTcp();
         return new SocketTypes(NettyLoops.isEpoll(loops));
     }
 
     /** The address of a Unix domain socket. */
     SocketAddress at(Path socket) {
-        return isEpoll
-                ? new DomainSocketAddress(socket.toString())
-                : UnixDomainSocketAddress.of(socket);
+        if (isEpoll) {
+            return new DomainSocketAddress(socket.toString());
+        }
+        NettyCheck.requireNioDomainSockets();
+        return UnixDomainSocketAddress.of(socket);
     }
 
     /** Prepares a connection to {@code address}. */

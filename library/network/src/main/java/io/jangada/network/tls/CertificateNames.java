@@ -32,7 +32,7 @@ public final class CertificateNames {
         this(tls.allowedCommonNames(), tls.allowedHostnames());
     }
 
-    private CertificateNames(List<String> commonNames, List<String> hostnames) {
+    CertificateNames(List<String> commonNames, List<String> hostnames) {
         this.commonNames = commonNames;
         this.hostnames = hostnames;
     }

@@ -1,20 +1,18 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Collection;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Trusts certificates that lead to a trusted authority, have an allowed name and are not revoked.
  * If this member has connected to the other end, the certificate must also have the host name that
  * it used. Immutable; for any thread. Checking the source address of a connection blocks.
  */
-final class NamedTrustManager extends X509ExtendedTrustManager {
+final class NamedTrustManager extends EngineTrustManager {
     private final TrustedPaths paths;
     private final CertificateNames names;
 
@@ -53,12 +51,9 @@ final class NamedTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
             throws CertificateException {
-        String dialed = engine.getPeerHost();
-        if (dialed == null) {
-            throw withoutEngine();
-        }
+        String dialed = dialedHost(engine);
         check(chain, TrustedPaths.Role.SERVER);
-        CertificateNames.requireFor(host(dialed), chain[0]);
+        CertificateNames.requireFor(dialed, chain[0]);
     }
 
     /** Checks all that does not depend on the connection. */
@@ -67,49 +62,6 @@ final class NamedTrustManager extends X509ExtendedTrustManager {
         paths.check(chain, role);
         revoked.check(chain);
         names.check(chain[0]);
-    }
-
-    /*
-     * gRPC does not remove the port from names that are invalid by the standard, such as names with
-     * an underscore.
-     */
-    private static String host(String dialed) {
-        int colon = dialed.indexOf(':');
-        return colon >= 0 && colon == dialed.lastIndexOf(':')
-                ? dialed.substring(0, colon)
-                : dialed;
-    }
-
-    /*
-     * Netty's connections always have an engine. Without one, the host name of the connection is
-     * unknown.
-     */
-    private static CertificateException withoutEngine() {
-        return new CertificateException("it is not known which host was dialed");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-            throws CertificateException {
-        throw withoutEngine();
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-            throws CertificateException {
-        throw withoutEngine();
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
-        throw withoutEngine();
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
-        throw withoutEngine();
     }
 
     @Override

@@ -1,19 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import io.jangada.network.internal.NettyCheck;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -27,10 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS contexts for a member's connections. Before a handshake, but at most once a second, this
@@ -44,22 +35,6 @@ import javax.net.ssl.TrustManager;
  */
 public final class TlsContexts {
     private static final System.Logger LOG = System.getLogger(TlsContexts.class.getName());
-    /** These are always available with TLS 1.3, as in Go. */
-    private static final List<String> CIPHERS_OF_1_3 = List.of("TLS_AES_128_GCM_SHA256",
-            "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-    /** Go's defaults, if none are configured (crypto/tls: cipher_suites.go). */
-    private static final List<String> CIPHERS_OF_1_2 = Stream
-            .of("AES_128_GCM_SHA256", "AES_256_GCM_SHA384", "CHACHA20_POLY1305_SHA256",
-                    "AES_128_CBC_SHA", "AES_256_CBC_SHA")
-            .flatMap(cipher -> Stream.of("TLS_ECDHE_ECDSA_WITH_" + cipher,
-                    "TLS_ECDHE_RSA_WITH_" + cipher))
-            .toList();
-    /**
-     * A short time, so that hardly any connection resumes another one's session: the certificates
-     * of each connection should be checked.
-     */
-    private static final int SESSION_SECONDS = 1;
-    private static final String HTTP2 = "h2";
     private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
     private static final long LOOK_MILLIS = 1_000;
     /**
@@ -83,8 +58,10 @@ public final class TlsContexts {
      */
     public record Contexts(SslContext acceptor, SslContext dialer) {}
 
-    private final PeerTls tls;
-    private final List<Path> files;
+    private record Loaded(Contexts contexts, List<KnownCertificate> certificates) {}
+
+    /** Null if the keys come from {@link TlsManagers}, and not from files. */
+    private final @Nullable PeerTls tls;
     private final Executor blocking;
     private final AtMost named;
     /** Computes the other handshakes of accepted connections, on at most half of the cores. */
@@ -94,23 +71,20 @@ public final class TlsContexts {
     private FileStamps stamps;
     private String reported = "";
 
-    /** Written by the thread that has just read the files, read by handshakes. */
-    private volatile Contexts current;
     /** Written by the thread that has just read the files, read by any thread. */
-    private volatile List<KnownCertificate> certificates = List.of();
+    private volatile Loaded loaded;
 
-    private TlsContexts(PeerTls tls, Executor blocking, InstantSource clock)
-            throws TlsFileException {
+    private TlsContexts(@Nullable PeerTls tls, FileStamps stamps, Loaded first, Executor blocking,
+            InstantSource clock) {
         this.tls = tls;
         this.blocking = blocking;
         this.named = new AtMost(NAMED_HANDSHAKES_MAX, blocking);
         this.computing = new AtMost(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
                 blocking);
         this.clock = clock;
-        this.files = files(tls);
         this.lookedMillis = new AtomicLong(clock.millis());
-        this.stamps = FileStamps.of(files);
-        this.current = load();
+        this.stamps = stamps;
+        this.loaded = first;
     }
 
     /**
@@ -123,7 +97,19 @@ public final class TlsContexts {
      */
     public static TlsContexts open(PeerTls tls, Executor blocking, InstantSource clock)
             throws TlsFileException {
-        return new TlsContexts(tls, blocking, clock);
+        NettyCheck.requireTls();
+        return new TlsContexts(tls, FileStamps.of(files(tls)), load(tls, clock), blocking, clock);
+    }
+
+    /**
+     * Uses the application's managers. There are no files to reload, and no {@link #certificates} to list.
+     *
+     * @param blocking computes the handshakes of accepted connections
+     * @throws IOException as {@link TlsManagers#contexts} does
+     */
+    public static TlsContexts open(TlsManagers managers, Executor blocking) throws IOException {
+        return new TlsContexts(null, FileStamps.of(List.of()),
+                new Loaded(managers.contexts(), List.of()), blocking, InstantSource.system());
     }
 
     /**
@@ -133,27 +119,27 @@ public final class TlsContexts {
      */
     public void current(Consumer<Contexts> then) {
         if (!isTimeToLook()) {
-            then.accept(current);
+            then.accept(latest());
             return;
         }
         try {
             blocking.execute(() -> {
                 look();
-                then.accept(current);
+                then.accept(latest());
             });
         } catch (RejectedExecutionException stopping) {
-            then.accept(current);
+            then.accept(latest());
         }
     }
 
     /** The contexts from the last check of the files, without another check. Any thread. */
     public Contexts latest() {
-        return current;
+        return loaded.contexts();
     }
 
     /** The certificates of the {@linkplain #latest latest} contexts, with their chains, and the authorities in the file. Any thread. */
     public List<KnownCertificate> certificates() {
-        return certificates;
+        return loaded.certificates();
     }
 
     /**
@@ -171,8 +157,8 @@ public final class TlsContexts {
      * may block computes the handshake, and checks the source address if it must.
      */
     public SslHandler accept(Contexts now, Channel channel) {
-        boolean isNamed = tls.options()
-                .sourceAddress() == TlsOptions.SourceAddress.NAMED;
+        boolean isNamed = tls != null
+                && tls.options().sourceAddress() == TlsOptions.SourceAddress.NAMED;
         if (isNamed && channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress() != null) {
             return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc(),
@@ -194,16 +180,19 @@ public final class TlsContexts {
      * notices it.
      */
     private synchronized void look() {
-        FileStamps now = FileStamps.of(files);
+        if (tls == null) {
+            return;
+        }
+        FileStamps now = FileStamps.of(files(tls));
         if (now.equals(stamps) && reported.isEmpty()) {
             return;
         }
         try {
-            current = load();
+            loaded = load(tls, clock);
             stamps = now;
             reported = "";
             LOG.log(System.Logger.Level.INFO,
-                    () -> "TLS files read again certificate=" + tls.certificateFile());
+                    "TLS files read again certificate=" + tls.certificateFile());
         } catch (TlsFileException e) {
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(reported)) {
@@ -230,13 +219,13 @@ public final class TlsContexts {
         return List.copyOf(files);
     }
 
-    private Contexts load() throws TlsFileException {
+    private static Loaded load(PeerTls tls, InstantSource clock) throws TlsFileException {
         TlsMaterial material = TlsMaterial.load(tls);
-        warnIfExpired(material.certificate());
+        warnIfExpired(tls, material.certificate(), clock);
         try {
-            Contexts loaded = new Contexts(acceptor(material), dialer(material));
-            certificates = material.known(tls);
-            return loaded;
+            return new Loaded(
+                    new Contexts(acceptor(tls, material, clock), dialer(tls, material, clock)),
+                    material.known(tls));
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             // The TLS library throws many kinds of exceptions for an unsuitable key or certificate.
             throw new TlsFileException(tls.certificateFile(), "cannot be used for TLS: "
@@ -244,7 +233,8 @@ public final class TlsContexts {
         }
     }
 
-    private void warnIfExpired(X509Certificate certificate) {
+    private static void warnIfExpired(PeerTls tls, X509Certificate certificate,
+            InstantSource clock) {
         if (certificate.getNotAfter().toInstant().isBefore(clock.instant())) {
             LOG.log(System.Logger.Level.WARNING, () -> "the certificate in "
                     + tls.certificateFile() + " has expired, peers will refuse it; notAfter="
@@ -252,58 +242,26 @@ public final class TlsContexts {
         }
     }
 
-    /*
-     * Avoids Netty's builder. Its first context for a server parses a test key, and for that it sets
-     * up all of Bouncy Castle, which takes about as long as the rest of a server's start (Netty:
-     * JdkSslServerContext.checkIfWrappingTrustManagerIsSupported).
-     */
-    private SslContext acceptor(TlsMaterial material) throws GeneralSecurityException {
+    private static SslContext acceptor(PeerTls tls, TlsMaterial material, InstantSource clock)
+            throws GeneralSecurityException {
         boolean provesDialers = tls.trust().provesDialers();
         // Without a trust manager, the JDK would read its own authorities.
         TrustManager trust = provesDialers
                 ? NamedTrustManager.of(tls, material, clock)
                 : NamedTrustManager.of(List.of());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(new KeyManager[]{new OneKey(material.acceptor())}, new TrustManager[]{trust},
-                null);
-        context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-        return new JdkSslContext(context, false, ciphers(), SupportedCipherSuiteFilter.INSTANCE,
-                negotiating(tls.options().applicationProtocols()),
-                provesDialers ? ClientAuth.REQUIRE : ClientAuth.NONE,
-                tls.options().versions().toArray(new String[0]), false);
+        return new ContextBuilder(tls.options()).acceptor(new OneKey(material.acceptor()), trust,
+                provesDialers ? ClientAuth.REQUIRE : ClientAuth.NONE);
     }
 
-    private SslContext dialer(TlsMaterial material) throws IOException {
-        List<String> spoken = tls.options().applicationProtocols();
-        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
-                .protocols(tls.options().versions())
-                .ciphers(ciphers(), SupportedCipherSuiteFilter.INSTANCE)
-                .sessionTimeout(SESSION_SECONDS).applicationProtocolConfig(
-                        negotiating(spoken.contains(HTTP2) ? List.of(HTTP2) : spoken));
+    private static SslContext dialer(PeerTls tls, TlsMaterial material, InstantSource clock)
+            throws IOException {
+        SslContextBuilder builder = new ContextBuilder(tls.options()).dialer();
         if (tls.trust() instanceof PeerTrust.Anyone) {
-            return builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
-                    .endpointIdentificationAlgorithm("").build();
+            return ContextBuilder.trustingAnyone(builder).build();
         }
         if (!(tls.trust() instanceof PeerTrust.AcceptorOnly)) {
             builder.keyManager(new OneKey(material.dialer()));
         }
         return builder.trustManager(NamedTrustManager.of(tls, material, clock)).build();
-    }
-
-    private List<String> ciphers() {
-        TlsOptions options = tls.options();
-        var ciphers = new ArrayList<>(
-                options.cipherSuites().isEmpty() ? CIPHERS_OF_1_2 : options.cipherSuites());
-        if (options.versions().contains("TLSv1.3")) {
-            ciphers.addAll(CIPHERS_OF_1_3);
-        }
-        return ciphers;
-    }
-
-    private static ApplicationProtocolConfig negotiating(List<String> spoken) {
-        return spoken.isEmpty()
-                ? ApplicationProtocolConfig.DISABLED
-                : new ApplicationProtocolConfig(Protocol.ALPN, SelectorFailureBehavior.NO_ADVERTISE,
-                        SelectedListenerFailureBehavior.ACCEPT, spoken);
     }
 }

@@ -11,6 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.NamedParameterSpec;
@@ -76,6 +78,24 @@ public final class TestAuthority {
      */
     public Path file() {
         return file;
+    }
+
+    /** The root certificate in a key store. */
+    public KeyStore trustStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setCertificateEntry("ca", TlsFiles.certificates(file).getFirst());
+        return store;
+    }
+
+    /** The key and the certificate of {@code tls} in a key store. */
+    public static KeyStore keyStore(PeerTls tls, char[] password)
+            throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("own", TlsFiles.key(tls.keyFile()), password,
+                TlsFiles.certificates(tls.certificateFile()).toArray(X509Certificate[]::new));
+        return store;
     }
 
     /** Mutual TLS with a new certificate that is valid for {@code hosts}. */

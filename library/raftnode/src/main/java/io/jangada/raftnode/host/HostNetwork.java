@@ -2,19 +2,18 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.network.Network;
+import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
 import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
-import io.jangada.network.tls.PeerTls;
-import io.jangada.network.tls.TlsContexts;
-import io.jangada.network.tls.TlsFileException;
 import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.wal.WalIdentity;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +31,7 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
 
     /** Creates the network. Blocks while it reads the TLS files. */
     static HostNetwork of(WalIdentity identity, HostSettings.Transport from, Executor background,
-            RandomGenerator random) throws TlsFileException {
+            RandomGenerator random) throws IOException {
         Network plugged = from.plugged();
         if (plugged != null) {
             return new HostNetwork(plugged, null);
@@ -48,12 +47,12 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
     }
 
     private static TcpOptions options(HostSettings.Transport from, Executor background)
-            throws TlsFileException {
+            throws IOException {
         TcpOptions options = TcpOptions.PLAIN.withCompression(from.compression());
-        PeerTls tls = from.tls();
+        TlsSource tls = from.tls();
         return tls == null
                 ? options
-                : options.withTls(TlsContexts.open(tls, background, InstantSource.system()));
+                : options.withTls(tls.open(background));
     }
 
     /** Closes the network. Blocks until it delivers no more messages. */

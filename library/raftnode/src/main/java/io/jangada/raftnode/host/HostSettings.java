@@ -3,9 +3,9 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
+import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
-import io.jangada.network.tls.PeerTls;
 import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
@@ -30,7 +30,8 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
         Transport transport, int version, int applyThreads, boolean balancesLeaders,
         boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
-    public record Transport(@Nullable Network plugged, List<HostPort> listen, @Nullable PeerTls tls,
+    public record Transport(@Nullable Network plugged, List<HostPort> listen,
+            @Nullable TlsSource tls,
             Compression compression, TcpLimits limits) {}
 
     long clusterId() {
