@@ -324,6 +324,20 @@ class IntroductionsTest {
     }
 
     @Test
+    void originalThatWasPausedLearnsThatItsCopyHasTakenOver() {
+        ask(FIRST, Run.NONE);
+        run(Duration.ofSeconds(4));
+        assertThat(ask(COPY, FIRST).known()).isEqualTo(COPY);
+        listener.messages.clear();
+
+        two.sendNote(1, introduction(FIRST, FIRST, GroupSet.NONE, Map.of()));
+        run(Duration.ofMillis(50));
+
+        assertThat(listener.messages)
+                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of()));
+    }
+
+    @Test
     void secondProcessOfAMemberStops() {
         for (int i = 0; i < 10; i++) {
             answer(COPY, true);

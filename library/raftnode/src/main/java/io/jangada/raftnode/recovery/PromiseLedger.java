@@ -111,13 +111,13 @@ public final class PromiseLedger {
         file.forget(group);
     }
 
-    /** Handles the report of an introduction. Answers if the peer asks about a group, or must learn that it is a voter. */
+    /** Handles the report of an introduction. Answers if the peer asks about a group, or must learn that it is a voter or a second process. */
     public void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         if (report.isPaged() && of(peer).lacksPages()) {
             reply.accept(new PagesWanted());
         }
         accept(peer, report, answer -> {
-            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty()) {
+            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty() || answer.isAlive()) {
                 reply.accept(answer);
             }
         });
