@@ -58,7 +58,7 @@ class GroupsCommandTest {
 
             assertThat(run(0, "list -w json" + flags)).isEqualToIgnoringWhitespace(
                     """
-                            [{"group":5,"leader":"a","term":2,"commit":2,"voters":["a"],"learners":[],"lag_max":null,"contact_max_ms":null,"problems":[]}]""");
+                            [{"group":5,"leader":"a","term":2,"commit":2,"voters":["a"],"learners":[],"lag_max":null,"contact_max_ms":null,"problems":[],"survives":0}]""");
             assertThat(run(0, "compare 5" + flags)).contains("CHECKSUM", "equal");
             assertThat(run(0, "snapshot 5" + flags)).contains("INDEX");
             assertThat(run(0, "transfer 5 a" + flags)).contains("LEADER");

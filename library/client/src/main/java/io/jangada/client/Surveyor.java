@@ -62,7 +62,24 @@ final class Surveyor {
             throw new AdminException(isDenied ? Failure.DENIED : Failure.UNREACHABLE,
                     describe(unanswered));
         }
-        return new GroupSurvey(details, answered, unanswered);
+        return new GroupSurvey(verdicts(), answered, unanswered);
+    }
+
+    private Map<Long, GroupVerdict> verdicts() {
+        var answers = new GroupVerdict.Answers(
+                answered.entrySet().stream().filter(host -> !failures.containsKey(host.getValue()))
+                        .map(Map.Entry::getKey).collect(Collectors.toSet()),
+                named.stream().filter(this::refuses).map(HostAddress::memberId)
+                        .collect(Collectors.toSet()));
+        return details.stream().collect(Collectors.groupingBy(GroupDetails::group,
+                Collectors.collectingAndThen(Collectors.toList(),
+                        views -> new GroupVerdict(views, answers))));
+    }
+
+    private boolean refuses(HostAddress host) {
+        Outcome.Failed failed = failures.get(host.address());
+        return failed != null && failed.failure() != Failure.UNREACHABLE
+                && failed.failure() != Failure.UNKNOWN;
     }
 
     static String describe(Map<HostPort, String> unanswered) {

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-/** A reason why a member does not serve its group as it should. Immutable. Only Jangada implements this interface. */
+/** A reason why a group, or one of its members, does not serve as it should. Immutable. Only Jangada implements this interface. */
 public interface GroupProblem {
     /** An exception has stopped the group on this member. */
     String FAILED = "failed";
@@ -27,6 +27,12 @@ public interface GroupProblem {
     String APPLY_BLOCKED = "apply-blocked";
     /** A comparison by this member has found different states, and no later one has cleared those members. */
     String MEMBERS_DIFFER = "members-differ";
+    /** A quorum cannot rely on a voter. Only a client's survey of the hosts reports this. */
+    String VOTER_MISSING = "voter-missing";
+    /** Too many voters are missing for a quorum. Only a client's survey of the hosts reports this. */
+    String NO_MAJORITY = "no-majority";
+    /** Members have different generations of the group, and ignore each other. Only a client's survey of the hosts reports this. */
+    String GENERATIONS_DIFFER = "generations-differ";
 
     /** One of the constants, or a kind of a later release. */
     String kind();

@@ -3,11 +3,13 @@ package io.jangada.raftnode.internal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.Storage;
+import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
@@ -58,6 +60,11 @@ public final class GroupInternals {
     @SuppressWarnings("unchecked") // A node and its running node have the same results.
     public static <R> RemoteSessions<R> sessions(RaftNode<R> node) {
         return new RemoteSessions<>((RunningNode<R>) of(node).node);
+    }
+
+    /** Names the generation of a member's log. Logs with different names do not belong to the same history. */
+    public static String generationName(GroupDetails member) {
+        return Generations.describe(Generations.range(member.status().last().term()));
     }
 
     /** Names the commands that a lazy member may apply late, if another member has proposed them: see {@link Laziness}. */

@@ -7,6 +7,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.FollowerDetails;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateComparison;
 import java.util.Collection;
@@ -14,9 +15,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The columns of each command. Member IDs are hexadecimal, as in the logs. */
 final class GroupOutputs {
@@ -24,21 +27,22 @@ final class GroupOutputs {
 
     static Output list(GroupSurvey survey) {
         Output output = new Output("group", "leader", "term", "commit", "voters", "learners",
-                "lag_max", "contact_max_ms", "problems");
+                "lag_max", "contact_max_ms", "problems", "survives");
         for (long group : survey.groups()) {
             GroupDetails latest = survey.latest(group).orElseThrow();
             RaftStatus status = latest.status();
-            output.row(group, status.leader() == 0 ? null : hex(status.leader()), status.term(),
+            long leader = survey.leaderId(group);
+            OptionalInt survives = survey.survivableFailures(group);
+            output.row(group, leader == 0 ? null : hex(leader), status.term(),
                     status.commit(), hex(status.confState().voters()),
                     hex(status.confState().learners()),
                     latest.followers().stream().map(FollowerDetails::lagEntries).max(Long::compare)
                             .orElse(null),
                     latest.followers().stream().map(one -> one.sinceContact().toMillis())
                             .max(Long::compare).orElse(null),
-                    survey.members(group).stream().flatMap(one -> one.problems().stream())
-                            .distinct().toList());
+                    survey.problems(group), survives.isPresent() ? survives.getAsInt() : null);
         }
-        return withSilence(output, survey);
+        return withWarnings(output, survey);
     }
 
     static Output show(long group, GroupSurvey survey) {
@@ -57,23 +61,42 @@ final class GroupOutputs {
             Long lag = follower.map(FollowerDetails::lagEntries).orElse(null);
             Long contactMillis = follower.map(one -> one.sinceContact().toMillis()).orElse(null);
             GroupDetails view = views.get(id);
+            List<GroupProblem> problems = survey.problems(group, id);
             if (view == null) {
                 output.row(hex(id), survey.hosts().containsKey(id) ? "not started" : "no answer",
-                        null, null, null, null, null, lag, contactMillis, List.of());
+                        null, null, null, null, null, lag, contactMillis, problems);
             } else {
                 RaftStatus status = view.status();
-                output.row(hex(id), role(status), view.version(), view.generation(), status.term(),
-                        status.commit(), status.applied(), lag, contactMillis, view.problems());
+                output.row(hex(id), role(status, survey.leaderId(group)), view.version(),
+                        view.generation(), status.term(),
+                        status.commit(), status.applied(), lag, contactMillis, problems);
                 view.problems().forEach(
                         problem -> output.note("member " + hex(id) + ": " + problem.explanation()));
             }
         }
-        return withSilence(output, survey);
+        explanations(survey, group, GroupProblem.VOTER_MISSING).forEach(output::note);
+        output.note(explanations(survey, group, GroupProblem.NO_MAJORITY).findFirst()
+                .orElseGet(() -> margin(survey.survivableFailures(group))));
+        return withWarnings(output, survey);
     }
 
-    private static String role(RaftStatus status) {
+    private static String margin(OptionalInt survives) {
+        if (survives.isEmpty()) {
+            return "too few hosts answer to tell how many more failures the group survives";
+        }
+        return switch (survives.getAsInt()) {
+            case 0 -> "the group survives no further failure";
+            case 1 -> "the group survives 1 more failure";
+            default -> "the group survives " + survives.getAsInt() + " more failures";
+        };
+    }
+
+    private static String role(RaftStatus status, long leader) {
         if (status.stopped()) {
             return "stopped";
+        }
+        if (status.isLeader() && status.memberId() != leader) {
+            return "stale-leader";
         }
         return status.confState().learners().contains(status.memberId())
                 ? "learner"
@@ -92,7 +115,7 @@ final class GroupOutputs {
     static Output snapshots(long group, Map<Long, AppliedState> taken, GroupSurvey survey) {
         Output output = new Output("group", "member", "term", "index");
         taken.forEach((member, at) -> output.row(group, hex(member), at.last().term(), at.index()));
-        return withSilence(output, survey);
+        return withWarnings(output, survey);
     }
 
     static Output export(long group, long member, String name, GroupExport export) {
@@ -120,10 +143,19 @@ final class GroupOutputs {
         return output;
     }
 
-    private static Output withSilence(Output output, GroupSurvey survey) {
+    private static Output withWarnings(Output output, GroupSurvey survey) {
         survey.unanswered()
                 .forEach((address, why) -> output.warn("no answer from " + address + ": " + why));
+        for (long group : survey.groups()) {
+            explanations(survey, group, GroupProblem.GENERATIONS_DIFFER)
+                    .forEach(why -> output.warn("ALARM for group " + group + ": " + why));
+        }
         return output;
+    }
+
+    private static Stream<String> explanations(GroupSurvey survey, long group, String kind) {
+        return survey.problems(group).stream().filter(problem -> problem.kind().equals(kind))
+                .map(GroupProblem::explanation);
     }
 
     private static String hex(long id) {

@@ -25,7 +25,7 @@ public final class GroupsCommand {
     private static final String MEMBER = "The ID of the member, in hexadecimal.";
     private static final String ADDRESS = "Where the new member listens for its peers, as HOST:PORT.";
 
-    @Command(name = "list", description = "List the groups with their leaders and problems.", mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "List the groups with their leaders, their problems, and how many more failures they survive.", mixinStandardHelpOptions = true)
     int list(@Mixin GroupsOptions options) throws IOException, InterruptedException {
         return options.run(admin -> GroupOutputs.list(admin.list()));
     }

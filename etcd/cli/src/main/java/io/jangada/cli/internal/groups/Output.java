@@ -35,7 +35,7 @@ final class Output {
         return this;
     }
 
-    /** Adds a line below the table. JSON has its content in the rows. */
+    /** Adds a line below the table. JSON has only the rows. */
     void note(String line) {
         notes.add(line);
     }
