@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,11 +45,11 @@ public final class AdminClient {
      *
      * @param whom names that member in a message
      * @param call makes the call for the time that is left
-     * @param reached the result, if the member's view shows that an earlier attempt has succeeded
+     * @param reached the result, if the survey shows that an earlier attempt has succeeded
      */
     private record Job<T>(String whom, Function<GroupSurvey, Optional<GroupDetails>> member,
             Function<Duration, AdminCall> call, Function<FieldReader, T> result,
-            Function<GroupDetails, Optional<T>> reached) {}
+            Function<GroupSurvey, Optional<T>> reached) {}
 
     AdminClient(RaftClient client, List<HostPort> seeds, Duration timeout) {
         this.client = client;
@@ -87,6 +86,11 @@ public final class AdminClient {
     public ConfState addLearner(long group, Member member)
             throws AdminException, InterruptedException {
         return change(group, AdminCall.Verb.ADD_LEARNER, 0, List.of(member));
+    }
+
+    /** Changes the addresses at which {@code member} listens for its peers: see {@link Membership#update}. Returns the membership. */
+    public ConfState update(long group, Member member) throws AdminException, InterruptedException {
+        return change(group, AdminCall.Verb.UPDATE, 0, List.of(member));
     }
 
     /** See {@link Membership#remove}. Returns the new membership. */
@@ -143,15 +147,29 @@ public final class AdminClient {
 
     private ConfState change(long group, AdminCall.Verb verb, long leaving, List<Member> added)
             throws AdminException, InterruptedException {
-        Predicate<ConfState> isMade = now -> !now.isJoint() && !now.voters().contains(leaving)
-                && !now.learners().contains(leaving)
-                && added.stream().map(Member::id)
-                        .allMatch((verb == AdminCall.Verb.ADD_LEARNER
-                                ? now.learners()
-                                : now.voters())::contains);
-        return run(group, new Job<>("leader", survey -> survey.leader(group),
-                left -> new AdminCall(verb, leaving, added, "", left), AdminAnswers::members,
-                leader -> Optional.of(leader.status().confState()).filter(isMade)));
+        Function<Duration, AdminCall> call = left -> new AdminCall(verb, leaving, added, "", left);
+        return run(group,
+                new Job<>("leader", survey -> survey.leader(group), call, AdminAnswers::members,
+                        survey -> made(call.apply(timeout), group, survey)));
+    }
+
+    /** The leader's membership, if it has {@code change} with its addresses. An update is idempotent, so it is retried instead. */
+    static Optional<ConfState> made(AdminCall change, long group, GroupSurvey survey) {
+        if (change.verb() == AdminCall.Verb.UPDATE || change.members().stream()
+                .anyMatch(
+                        added -> differs(added.addresses(), survey.addresses(group, added.id())))) {
+            return Optional.empty();
+        }
+        List<Long> added = change.members().stream().map(Member::id).toList();
+        boolean addsLearner = change.verb() == AdminCall.Verb.ADD_LEARNER;
+        return survey.leader(group).map(leader -> leader.status().confState())
+                .filter(now -> !now.isJoint() && !now.voters().contains(change.leaving())
+                        && !now.learners().contains(change.leaving())
+                        && (addsLearner ? now.learners() : now.voters()).containsAll(added));
+    }
+
+    private static boolean differs(List<HostPort> given, List<HostPort> stored) {
+        return !given.isEmpty() && !stored.isEmpty() && !given.equals(stored);
     }
 
     private static <T> Job<T> onMember(long group, long member, AdminCall call,
@@ -168,7 +186,7 @@ public final class AdminClient {
         boolean isInDoubt = false;
         for (int round = 1;; round++) {
             Optional<T> reached = isInDoubt
-                    ? job.member().apply(survey).flatMap(job.reached())
+                    ? job.reached().apply(survey)
                     : Optional.empty();
             if (reached.isPresent()) {
                 return reached.get();
@@ -208,11 +226,23 @@ public final class AdminClient {
             return new Outcome.Failed(Failure.REFUSED, "group " + group + " has no " + job.whom()
                     + " among the hosts that answer" + silence(survey));
         }
-        Outcome outcome = await(client.ask(address.get(), group, job.call().apply(left).operation(),
-                Collections.min(List.of(left.plus(ANSWER_WITHIN), RaftClient.TIMEOUT_MAX))));
-        return outcome instanceof Outcome.Failed(Failure failure, String why)
-                ? new Outcome.Failed(failure, address.get() + ": " + why)
-                : outcome;
+        return ask(client, address.get(), group, job.call().apply(left));
+    }
+
+    /** Sends {@code call} once. A failure names the host. */
+    static Outcome ask(RaftClient client, HostPort address, long group, AdminCall call)
+            throws InterruptedException {
+        Outcome outcome = await(client.ask(address, group, call.operation(),
+                Collections
+                        .min(List.of(call.within().plus(ANSWER_WITHIN), RaftClient.TIMEOUT_MAX))));
+        if (!(outcome instanceof Outcome.Failed(Failure failure, String why))) {
+            return outcome;
+        }
+        // A host that lacks the verb passes on the message of Enum.valueOf.
+        return new Outcome.Failed(failure,
+                address + ": " + (why.endsWith("AdminCall.Verb." + call.verb())
+                        ? "the host runs an older release of Jangada, which does not know this call"
+                        : why));
     }
 
     private static String silence(GroupSurvey survey) {

@@ -4,6 +4,7 @@ package io.jangada.client;
 import io.jangada.network.HostPort;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.Member;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +16,15 @@ import java.util.TreeMap;
 /** What the hosts have said about their groups. They answer at slightly different times. Immutable. */
 public final class GroupSurvey {
     private final Map<Long, GroupVerdict> groups = new TreeMap<>();
+    private final Map<Long, List<Member>> rosters;
     private final Map<Long, HostPort> hosts;
     private final Map<HostPort, String> unanswered;
 
-    GroupSurvey(Map<Long, GroupVerdict> groups, Map<Long, HostPort> hosts,
+    GroupSurvey(Map<Long, GroupVerdict> groups, Map<Long, List<Member>> rosters,
+            Map<Long, HostPort> hosts,
             Map<HostPort, String> unanswered) {
         this.groups.putAll(groups);
+        this.rosters = Map.copyOf(rosters);
         this.hosts = Collections.unmodifiableMap(new TreeMap<>(hosts));
         this.unanswered = Collections.unmodifiableMap(new LinkedHashMap<>(unanswered));
     }
@@ -72,6 +76,15 @@ public final class GroupSurvey {
     /** The {@linkplain #problems(long) problems} that concern one member, even if its host has not answered. */
     public List<GroupProblem> problems(long group, long member) {
         return verdict(group).map(one -> one.problems(member)).orElse(List.of());
+    }
+
+    /**
+     * Where {@code member} listens for its peers, according to the {@link #latest} view of {@code group}. Empty if that view lacks the
+     * member, or comes from a release that reports no addresses.
+     */
+    public List<HostPort> addresses(long group, long member) {
+        return rosters.getOrDefault(group, List.of()).stream().filter(one -> one.id() == member)
+                .flatMap(one -> one.addresses().stream()).toList();
     }
 
     Optional<GroupVerdict> verdict(long group) {

@@ -9,9 +9,10 @@ import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.HostPort;
 import io.jangada.raftnode.GroupDetails;
+import io.jangada.raftnode.Member;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,7 +36,8 @@ final class Surveyor {
     private final Set<HostAddress> named = new LinkedHashSet<>();
     private final Map<Long, HostPort> answered = new TreeMap<>();
     private final Map<HostPort, Outcome.Failed> failures = new LinkedHashMap<>();
-    private final List<GroupDetails> details = new ArrayList<>();
+    /** Each view, with the addresses that came with it. */
+    private final Map<GroupDetails, List<Member>> rosters = new HashMap<>();
 
     /** @param call lists the groups from {@code firstGroup} on, or shows that one */
     Surveyor(RaftClient client, AdminCall call, long firstGroup) {
@@ -62,7 +64,11 @@ final class Surveyor {
             throw new AdminException(isDenied ? Failure.DENIED : Failure.UNREACHABLE,
                     describe(unanswered));
         }
-        return new GroupSurvey(verdicts(), answered, unanswered);
+        Map<Long, GroupVerdict> verdicts = verdicts();
+        Map<Long, List<Member>> latestRosters = new HashMap<>();
+        verdicts.forEach((group, verdict) -> latestRosters.put(group,
+                rosters.getOrDefault(verdict.latest(), List.of())));
+        return new GroupSurvey(verdicts, latestRosters, answered, unanswered);
     }
 
     private Map<Long, GroupVerdict> verdicts() {
@@ -71,7 +77,7 @@ final class Surveyor {
                         .map(Map.Entry::getKey).collect(Collectors.toSet()),
                 named.stream().filter(this::refuses).map(HostAddress::memberId)
                         .collect(Collectors.toSet()));
-        return details.stream().collect(Collectors.groupingBy(GroupDetails::group,
+        return rosters.keySet().stream().collect(Collectors.groupingBy(GroupDetails::group,
                 Collectors.collectingAndThen(Collectors.toList(),
                         views -> new GroupVerdict(views, answers))));
     }
@@ -109,7 +115,8 @@ final class Surveyor {
                 && question.isFirstPage()) {
             return;
         }
-        details.addAll(page.groups());
+        page.groups().forEach(
+                view -> rosters.put(view, page.rosters().getOrDefault(view.group(), List.of())));
         named.addAll(page.hosts());
         if (page.groups().size() == AdminAnswers.PAGE_GROUPS_MAX
                 && page.groups().getLast().group() < Long.MAX_VALUE) {

@@ -68,6 +68,17 @@ class AdminTest {
         assertThat(admin.export(1, 4, "backup").last().index()).isPositive();
         assertThat(directory.resolve("backup")).isNotEmptyFile();
         assertThat(admin.remove(1, 2).voters()).containsExactly(1L, 4L);
+        Member renamed = Member.of(4,
+                "localhost:" + hosts.get(4).member().addresses().getFirst().port());
+        var unanswered = new AdminCall(AdminCall.Verb.ADD_VOTER, 0, List.of(renamed), "",
+                TestHosts.LONG);
+        assertThat(AdminClient.made(unanswered, 1, admin.show(1))).as("another address").isEmpty();
+        admin.update(1, renamed);
+        GroupSurvey survey;
+        do { // The leader may have changed, and not have applied the update yet.
+            survey = admin.show(1);
+        } while (AdminClient.made(unanswered, 1, survey).isEmpty());
+        assertThat(survey.addresses(1, 4)).isEqualTo(renamed.addresses());
 
         assertThatThrownBy(() -> admin.remove(1, 9)).hasMessageContaining("unknown member")
                 .isInstanceOfSatisfying(AdminException.class,

@@ -56,7 +56,7 @@ class ReleasedProtocolTest {
             List.of(new MemberDetails(5, 2, 3, STATUS,
                     List.of(new MemberDetails.Follower(2, 6, 3, Duration.ofMillis(40))),
                     List.of(new MemberDetails.Problem("kind", "why")))),
-            HOSTS);
+            HOSTS, Map.of());
     private static final GroupExport EXPORT = new GroupExport(new EntryId(3, 9), 2);
     private static final StateChecksums COMPARISON = new StateChecksums(9, Map.of(1L, -7L, 2L, 8L),
             Set.of(3L));
@@ -89,6 +89,16 @@ class ReleasedProtocolTest {
                 .isEqualTo(COMPARISON);
         assertThat(AdminAnswers.snapshot(new FieldReader(AdminAnswers.encode(SNAPSHOT))))
                 .isEqualTo(SNAPSHOT);
+    }
+
+    @Test
+    void addressesFollowTheReleasedFieldsOfAPage() {
+        var page = new AdminAnswers.Page(1, PAGE.groups(), HOSTS,
+                Map.of(5L, List.of(Member.of(3, "host.example:1"))));
+        Bytes released = AdminAnswers.encode(PAGE);
+
+        assertThat(AdminAnswers.encode(page).slice(0, released.size())).isEqualTo(released);
+        assertThat(AdminAnswers.page(new FieldReader(AdminAnswers.encode(page)))).isEqualTo(page);
     }
 
     private void assertFrames(String release, Map<String, ClientMessage> samples)

@@ -7,6 +7,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.status.internal.MemberDetails;
@@ -15,6 +16,7 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Writes and reads the results of {@link AdminCall}s. A later version may add fields at the end of a result, and of each group's details. */
 public final class AdminAnswers {
@@ -22,15 +24,24 @@ public final class AdminAnswers {
     public static final int PAGE_GROUPS_MAX = 200;
     private static final int COUNT_MAX = 1 << 16;
 
-    /** Some groups of the host {@code memberId}, and where their members serve clients. */
-    public record Page(long memberId, List<GroupDetails> groups, List<HostAddress> hosts) {}
+    /**
+     * Some groups of the host {@code memberId}, and where their members serve clients.
+     *
+     * @param rosters by group, where the members listen for peers; release 3589b6a5 sends none
+     */
+    public record Page(long memberId, List<GroupDetails> groups, List<HostAddress> hosts,
+            Map<Long, List<Member>> rosters) {}
 
     private AdminAnswers() {}
 
     public static Bytes encode(Page page) {
         FieldWriter out = new FieldWriter().int64(page.memberId());
-        return out.list(page.groups(), one -> out.sizedBytes(encode(one)))
-                .list(page.hosts(), host -> host.write(out)).toBytes();
+        out.list(page.groups(), one -> out.sizedBytes(encode(one)))
+                .list(page.hosts(), host -> host.write(out));
+        if (!page.rosters().isEmpty()) {
+            out.map(page.rosters(), roster -> out.list(roster, one -> AdminCall.write(one, out)));
+        }
+        return out.toBytes();
     }
 
     public static Bytes encode(ConfState members) {
@@ -74,7 +85,12 @@ public final class AdminAnswers {
     public static Page page(FieldReader in) {
         return new Page(in.int64(),
                 in.list(PAGE_GROUPS_MAX, () -> details(new FieldReader(in.sizedBytes()))),
-                in.list(COUNT_MAX, () -> HostAddress.read(in)));
+                in.list(COUNT_MAX, () -> HostAddress.read(in)),
+                in.hasMore() ? in.map(PAGE_GROUPS_MAX, () -> roster(in)) : Map.of());
+    }
+
+    private static List<Member> roster(FieldReader in) {
+        return in.list(COUNT_MAX, () -> AdminCall.member(in, COUNT_MAX));
     }
 
     public static ConfState members(FieldReader in) {

@@ -13,7 +13,7 @@ import java.util.List;
  * What an operator asks of one host, for the group of the request. Immutable.
  *
  * @param leaving the member that a move or a removal takes out; otherwise 0
- * @param members the member that is added, or that gets the leadership; otherwise empty
+ * @param members the member that is added or updated, or that gets the leadership; otherwise empty
  * @param name the name of an export; otherwise empty
  * @param within how long the host may wait for other members
  */
@@ -25,7 +25,7 @@ public record AdminCall(Verb verb, long leaving, List<Member> members, String na
 
     /** The protocol carries the names. {@code LIST} describes a page of groups, from the request's on. */
     public enum Verb {
-        LIST, SHOW, ADD_VOTER, ADD_LEARNER, REMOVE, MOVE, TRANSFER, SNAPSHOT, EXPORT, COMPARE
+        LIST, SHOW, ADD_VOTER, ADD_LEARNER, REMOVE, MOVE, TRANSFER, SNAPSHOT, EXPORT, COMPARE, UPDATE
     }
 
     public AdminCall {
@@ -39,8 +39,7 @@ public record AdminCall(Verb verb, long leaving, List<Member> members, String na
 
     public Operation operation() {
         FieldWriter out = new FieldWriter().sizedBytes(Bytes.utf8(verb.name())).int64(leaving);
-        out.list(members, member -> out.int64(member.id()).list(member.addresses(),
-                address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port())));
+        out.list(members, member -> write(member, out));
         return new Operation.Admin(
                 out.sizedBytes(Bytes.utf8(name)).int64(within.toMillis()).toBytes());
     }
@@ -49,11 +48,18 @@ public record AdminCall(Verb verb, long leaving, List<Member> members, String na
     public static AdminCall of(Operation.Admin operation) {
         FieldReader in = new FieldReader(operation.body());
         return new AdminCall(Verb.valueOf(in.sizedBytes().toUtf8()), in.int64(),
-                in.list(1,
-                        () -> new Member(in.int64(),
-                                in.list(ADDRESSES_MAX,
-                                        () -> new HostPort(in.sizedBytes().toUtf8(), in.int32())))),
+                in.list(1, () -> member(in, ADDRESSES_MAX)),
                 in.sizedBytes().toUtf8(),
                 Duration.ofMillis(Math.clamp(in.int64(), 1, WITHIN_MILLIS_MAX)));
+    }
+
+    static void write(Member member, FieldWriter out) {
+        out.int64(member.id()).list(member.addresses(),
+                address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port()));
+    }
+
+    static Member member(FieldReader in, int addressesMax) {
+        return new Member(in.int64(),
+                in.list(addressesMax, () -> new HostPort(in.sizedBytes().toUtf8(), in.int32())));
     }
 }

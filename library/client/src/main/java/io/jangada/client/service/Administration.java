@@ -13,6 +13,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
@@ -21,10 +22,13 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -91,6 +95,8 @@ final class Administration {
             case ADD_VOTER ->
                 changed(node.membership().addVoter(call.members().getFirst(), call.within()));
             case ADD_LEARNER -> changed(node.membership().addLearner(call.members().getFirst()));
+            case UPDATE ->
+                changed(node.membership().update(call.members().getFirst(), Bytes.EMPTY));
             case REMOVE -> changed(node.membership().remove(call.leaving()));
             case MOVE -> changed(node.membership().move(call.leaving(), call.members().getFirst(),
                     call.within()));
@@ -106,10 +112,15 @@ final class Administration {
     private Outcome page(Stream<Long> groups) {
         List<RaftNode<?>> nodes = groups.flatMap(id -> host.node(id).stream())
                 .limit(AdminAnswers.PAGE_GROUPS_MAX).toList();
-        List<Member> members = nodes.stream().flatMap(node -> node.members().stream()).distinct()
-                .toList();
-        return done(AdminAnswers.encode(new AdminAnswers.Page(host.memberId(),
-                nodes.stream().map(RaftNode::details).toList(), known.locate(members))));
+        List<GroupDetails> details = new ArrayList<>();
+        Map<Long, List<Member>> rosters = new TreeMap<>();
+        for (RaftNode<?> node : nodes) {
+            details.add(node.details());
+            rosters.put(details.getLast().group(), node.members());
+        }
+        List<Member> members = rosters.values().stream().flatMap(List::stream).distinct().toList();
+        return done(AdminAnswers.encode(
+                new AdminAnswers.Page(host.memberId(), details, known.locate(members), rosters)));
     }
 
     private static CompletableFuture<Outcome> changed(CompletableFuture<ChangeResult> change) {

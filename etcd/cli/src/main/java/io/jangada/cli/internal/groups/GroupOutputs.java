@@ -8,6 +8,7 @@ import io.jangada.raftnode.FollowerDetails;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateComparison;
 import java.util.Collection;
@@ -47,7 +48,7 @@ final class GroupOutputs {
 
     static Output show(long group, GroupSurvey survey) {
         Output output = new Output("member", "role", "version", "generation", "term", "commit",
-                "applied", "lag", "contact_ms", "problems");
+                "applied", "lag", "contact_ms", "problems", "addresses");
         GroupDetails latest = survey.latest(group).orElseThrow();
         ConfState members = latest.status().confState();
         Map<Long, GroupDetails> views = survey.members(group).stream()
@@ -64,12 +65,14 @@ final class GroupOutputs {
             List<GroupProblem> problems = survey.problems(group, id);
             if (view == null) {
                 output.row(hex(id), survey.hosts().containsKey(id) ? "not started" : "no answer",
-                        null, null, null, null, null, lag, contactMillis, problems);
+                        null, null, null, null, null, lag, contactMillis, problems,
+                        survey.addresses(group, id));
             } else {
                 RaftStatus status = view.status();
                 output.row(hex(id), role(status, survey.leaderId(group)), view.version(),
                         view.generation(), status.term(),
-                        status.commit(), status.applied(), lag, contactMillis, problems);
+                        status.commit(), status.applied(), lag, contactMillis, problems,
+                        survey.addresses(group, id));
                 view.problems().forEach(
                         problem -> output.note("member " + hex(id) + ": " + problem.explanation()));
             }
@@ -106,6 +109,11 @@ final class GroupOutputs {
     static Output members(long group, ConfState members) {
         return new Output("group", "voters", "learners").row(group, hex(members.voters()),
                 hex(members.learners()));
+    }
+
+    static Output addresses(long group, Member member) {
+        return new Output("group", "member", "addresses").row(group, hex(member.id()),
+                member.addresses());
     }
 
     static Output leader(long group, long leader) {

@@ -23,14 +23,14 @@ import picocli.CommandLine.Parameters;
 public final class GroupsCommand {
     private static final String GROUP = "The number of the group.";
     private static final String MEMBER = "The ID of the member, in hexadecimal.";
-    private static final String ADDRESS = "Where the new member listens for its peers, as HOST:PORT.";
+    private static final String ADDRESS = "Where the member listens for its peers, as HOST:PORT.";
 
     @Command(name = "list", description = "List the groups with their leaders, their problems, and how many more failures they survive.", mixinStandardHelpOptions = true)
     int list(@Mixin GroupsOptions options) throws IOException, InterruptedException {
         return options.run(admin -> GroupOutputs.list(admin.list()));
     }
 
-    @Command(name = "show", description = "Show each member of a group: its lag, its last contact, and why it is stuck.", mixinStandardHelpOptions = true)
+    @Command(name = "show", description = "Show each member of a group: its address, its lag, its last contact, and why it is stuck.", mixinStandardHelpOptions = true)
     int show(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {
@@ -47,6 +47,19 @@ public final class GroupsCommand {
         Member added = member("MEMBER", member, address);
         return options.run(admin -> GroupOutputs.members(group,
                 isLearner ? admin.addLearner(group, added) : admin.addVoter(group, added)));
+    }
+
+    @Command(name = "update", description = "Change the address of a member.", mixinStandardHelpOptions = true)
+    int update(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Parameters(paramLabel = "MEMBER", description = MEMBER) String member,
+            @Parameters(paramLabel = "ADDRESS", description = ADDRESS) String address)
+            throws IOException, InterruptedException {
+        Member updated = member("MEMBER", member, address);
+        return options.run(admin -> {
+            admin.update(group, updated);
+            return GroupOutputs.addresses(group, updated);
+        });
     }
 
     @Command(name = "remove", description = "Remove a member.", mixinStandardHelpOptions = true)
