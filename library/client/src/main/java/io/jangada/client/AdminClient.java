@@ -16,6 +16,7 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -66,14 +67,27 @@ public final class AdminClient {
     public GroupSurvey show(long group) throws AdminException, InterruptedException {
         GroupSurvey survey = survey(AdminCall.Verb.SHOW, group, seeds);
         if (survey.groups().isEmpty()) {
-            survey = survey(AdminCall.Verb.SHOW, group,
-                    Stream.concat(seeds.stream(), list().hosts().values().stream()).toList());
+            survey = showOnAllHosts(group);
         }
         if (survey.groups().isEmpty()) {
-            throw new AdminException(Failure.NOT_HERE,
-                    "no known host has started group " + group + silence(survey));
+            throw notFound(group, survey);
         }
         return survey;
+    }
+
+    private GroupSurvey showOnAllHosts(long group) throws AdminException, InterruptedException {
+        GroupSurvey all = list();
+        return survey(AdminCall.Verb.SHOW, group,
+                Stream.of(seeds, all.hosts().values(), all.unanswered().keySet())
+                        .flatMap(Collection::stream).toList());
+    }
+
+    static AdminException notFound(long group, GroupSurvey survey) {
+        return survey.unanswered().isEmpty()
+                ? new AdminException(Failure.NOT_HERE, "no known host has started group " + group)
+                : new AdminException(Failure.UNREACHABLE,
+                        "group " + group + " may be on a host that does not answer"
+                                + silence(survey));
     }
 
     /** See {@link Membership#addVoter}. The member's host must have started the group with {@code GroupStart.JOIN}. Returns the new membership. */

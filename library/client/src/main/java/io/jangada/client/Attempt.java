@@ -5,6 +5,7 @@ import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.Placement;
 import java.util.function.BiConsumer;
 
 /** One operation on its way to one host. Belongs to the client's loop. */
@@ -16,6 +17,7 @@ final class Attempt {
     /** The ID of the request; 0 until the connection has taken it. */
     private long id;
     private boolean isTimedByHost;
+    private Placement placement = Placement.NONE;
 
     Attempt(Host host, Route route, Operation operation, BiConsumer<Attempt, Outcome> listener) {
         this.host = host;
@@ -26,6 +28,11 @@ final class Attempt {
 
     Host host() {
         return host;
+    }
+
+    /** The directions in the host's reply; none without a reply. */
+    Placement placement() {
+        return placement;
     }
 
     long id() {
@@ -64,7 +71,8 @@ final class Attempt {
             fail(Failure.UNKNOWN, "the reply does not fit the request");
             return;
         }
-        route.learn(host, reply.placement());
+        placement = reply.placement();
+        route.learn(host, placement);
         listener.accept(this, reply.outcome());
     }
 

@@ -110,7 +110,7 @@ final class Exchange implements Pending {
             case INVALID, RESULT_LOST, DENIED ->
                 listener.ended(conclude(new CallResult.Refused(Refusal.INVALID, why)));
             case NOT_HERE, REFUSED, UNKNOWN, UNREACHABLE, REJECTED, GROUP_FAILED -> {
-                search.failed(failed.failure(), why);
+                search.failed(attempt, failed.failure(), why);
                 route.avoid(attempt.host());
                 if (attempt == latest) {
                     after(0, this::tryNext);

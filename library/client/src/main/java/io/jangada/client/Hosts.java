@@ -34,6 +34,10 @@ final class Hosts {
         seeds.forEach(seed -> byAddress.put(seed, new Host(seed, null, dialer)));
     }
 
+    boolean isSeed(Host host) {
+        return seeds.contains(host.address());
+    }
+
     List<Host> all() {
         return Stream
                 .concat(byAddress.values().stream(),
@@ -82,7 +86,7 @@ final class Hosts {
 
     private void forgetOne() {
         all().reversed().stream()
-                .filter(host -> !host.hasConnection() && !seeds.contains(host.address()))
+                .filter(host -> !host.hasConnection() && !isSeed(host))
                 .findFirst().ifPresent(host -> {
                     byAddress.remove(host.address());
                     byMember.values().removeIf(host::equals);

@@ -6,7 +6,8 @@ public enum Refusal {
     /** No host could serve the request before its timeout: hosts were unreachable or busy, the group had no leader or has failed, or
      * a member does not know the version of the command. */
     UNAVAILABLE,
-    /** The timeout has passed, and in the last search each known host said that it does not serve the group. */
+    /** The timeout has passed, and in the last search each known host said that it does not serve the group. An unreachable host does not
+     * count if it has left all groups of the others, and is neither a seed nor one of this group's last known members. */
     NO_SUCH_GROUP,
     /** The handshake with each known host has failed because of TLS, the cluster ID or the protocol. */
     REJECTED,

@@ -39,6 +39,14 @@ final class Route {
         return ordered;
     }
 
+    List<Long> memberIds() {
+        return members.stream().map(HostAddress::memberId).toList();
+    }
+
+    boolean isSeed(Host host) {
+        return hosts.isSeed(host);
+    }
+
     List<Host> allHosts() {
         return hosts.all();
     }

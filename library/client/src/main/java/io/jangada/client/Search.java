@@ -11,7 +11,8 @@ import java.util.Set;
 
 /**
  * Chooses the hosts for the attempts of one operation, in rounds. A round tries each host at most once: the leader, the other members,
- * all other known hosts, and last those whose connection has failed. Belongs to the client's loop.
+ * all other known hosts, and last those whose connection has failed, unless they are {@linkplain Absence retired}.
+ * Belongs to the client's loop.
  *
  * <p>If a member answers, the group probably just elects a leader, so the round ends after the members. But that member may have missed
  * its own removal. So every fourth round asks all hosts anyway.
@@ -23,6 +24,9 @@ final class Search {
     private final boolean prefersLeader;
     private final Set<Host> tried = new HashSet<>();
     private final List<Failure> failures = new ArrayList<>();
+    private final Absence absence;
+    /** The hosts without which the last round has ended. */
+    private List<Host> retired = List.of();
     private int round = 1;
     private boolean isNowhere;
     /** The words of a host on which the group has failed. The others may only say that they have no leader. */
@@ -32,6 +36,7 @@ final class Search {
     Search(Route route, boolean prefersLeader) {
         this.route = route;
         this.prefersLeader = prefersLeader;
+        absence = new Absence(route);
     }
 
     /** The next host, other than those that still owe an answer; empty at the end of the round. */
@@ -41,8 +46,11 @@ final class Search {
         if (next.isEmpty()
                 && (!failures.contains(Failure.REFUSED) || round % ROUNDS_PER_FULL_ROUND == 0)) {
             List<Host> all = route.allHosts();
-            next = firstSound(all)
-                    .or(() -> all.stream().filter(host -> !tried.contains(host)).findFirst());
+            if (absence.isComplete()) {
+                all.forEach(Host::maybeConnect); // Retired hosts may drop all packets. Their timeouts then overlap.
+            }
+            next = firstSound(all).or(() -> all.stream()
+                    .filter(host -> !tried.contains(host) && !absence.isRetired(host)).findFirst());
         }
         next.ifPresent(tried::add);
         return next;
@@ -60,9 +68,13 @@ final class Search {
     }
 
     /** Records a failed attempt. A host without the group explains least, so its words replace no others. */
-    void failed(Failure failure, String why) {
+    void failed(Attempt attempt, Failure failure, String why) {
         failures.add(failure);
-        isNowhere &= failure == Failure.NOT_HERE;
+        if (failure == Failure.NOT_HERE) {
+            absence.denied(attempt.host(), attempt.placement());
+        } else {
+            isNowhere = false;
+        }
         if (failure == Failure.GROUP_FAILED) {
             groupFailure = why;
         }
@@ -72,16 +84,15 @@ final class Search {
     }
 
     boolean isRejectedByAll() {
-        return allSaid(Failure.REJECTED);
-    }
-
-    private boolean allSaid(Failure failure) {
-        return Collections.frequency(failures, failure) >= tried.size();
+        return Collections.frequency(failures, Failure.REJECTED) >= tried.size();
     }
 
     /** Prepares the next round, and returns the pause before it in nanoseconds. */
     long endRound() {
-        isNowhere = allSaid(Failure.NOT_HERE);
+        retired = route.allHosts().stream().filter(absence::isRetired).toList();
+        isNowhere = tried.stream().allMatch(absence::rulesOut)
+                && (retired.isEmpty() || groupFailure.isEmpty());
+        absence.clear();
         tried.clear();
         failures.clear();
         return Pauses.nanosAfter(round++);
@@ -91,7 +102,10 @@ final class Search {
     CallResult.Refused obstacle() {
         return isNowhere
                 ? new CallResult.Refused(Refusal.NO_SUCH_GROUP,
-                        "no known host serves group " + route.group())
+                        "no known host serves group " + route.group() + (retired.isEmpty()
+                                ? ""
+                                : "; these former members are unreachable, and count as retired: "
+                                        + retired))
                 : new CallResult.Refused(Refusal.UNAVAILABLE,
                         groupFailure.isEmpty() || groupFailure.equals(explanation)
                                 ? explanation

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Asks the seeds about their groups, then the other members of those groups, and so on. For one survey in one thread, which it blocks. */
 final class Surveyor {
@@ -68,6 +69,8 @@ final class Surveyor {
         Map<Long, List<Member>> latestRosters = new HashMap<>();
         verdicts.forEach((group, verdict) -> latestRosters.put(group,
                 rosters.getOrDefault(verdict.latest(), List.of())));
+        retired(verdicts.values()).filter(address -> !seeds.contains(address))
+                .forEach(unanswered::remove);
         return new GroupSurvey(verdicts, latestRosters, answered, unanswered);
     }
 
@@ -80,6 +83,18 @@ final class Surveyor {
         return rosters.keySet().stream().collect(Collectors.groupingBy(GroupDetails::group,
                 Collectors.collectingAndThen(Collectors.toList(),
                         views -> new GroupVerdict(views, answers))));
+    }
+
+    /** The services that only outdated views name, such as the view of a removed member. */
+    private Stream<HostPort> retired(Collection<GroupVerdict> verdicts) {
+        Set<Long> members = verdicts.stream().map(one -> one.latest().status().confState())
+                .flatMap(now -> Stream.of(now.voters(), now.votersOutgoing(), now.learners()))
+                .flatMap(List::stream).collect(Collectors.toSet());
+        Set<HostPort> inUse = named.stream()
+                .filter(host -> members.isEmpty() || members.contains(host.memberId()))
+                .map(HostAddress::address).collect(Collectors.toSet());
+        return asked.stream()
+                .filter(address -> !inUse.contains(address) && !answered.containsValue(address));
     }
 
     private boolean refuses(HostAddress host) {

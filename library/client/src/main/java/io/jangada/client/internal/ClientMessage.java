@@ -2,6 +2,7 @@
 package io.jangada.client.internal;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 
 /** A message between a client and a host. A later version may add fields at the end of each kind. Immutable. */
@@ -62,10 +63,24 @@ public sealed interface ClientMessage {
 
     /** The answer to the request with this {@code id}. Replies come in any order. */
     record Reply(long id, Placement placement, Outcome outcome) implements ClientMessage {
+        static Reply read(FieldReader in) {
+            long id = in.int64();
+            Placement placement = Placement.read(in);
+            Outcome outcome = Outcome.read(in);
+            if (in.hasMore()) {
+                placement = new Placement(placement.leader(), placement.stamp(), placement.hosts(),
+                        in.set(Placement.HOSTS_MAX, in::int64));
+            }
+            return new Reply(id, placement, outcome);
+        }
+
         @Override
         public void write(FieldWriter out) {
             placement.write(out.int64(id));
             outcome.write(out);
+            if (!placement.retired().isEmpty()) { // Release 3589b6a5 neither sends nor reads this field.
+                out.set(placement.retired(), out::int64);
+            }
         }
     }
 }

@@ -41,8 +41,7 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
                     in -> new ClientMessage.Request(in.int64(), in.int64(), in.int64(),
                             Operation.read(in))),
             new Kind<>(6, ProtocolVersion.V3, ClientMessage.Reply.class,
-                    in -> new ClientMessage.Reply(in.int64(), Placement.read(in),
-                            Outcome.read(in)))));
+                    ClientMessage.Reply::read)));
 
     private Frames() {
         super(ByteBuf.class, ClientMessage.class);

@@ -4,6 +4,7 @@ package io.jangada.client.internal;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A host's knowledge of where a group runs.
@@ -11,8 +12,9 @@ import java.util.List;
  * @param leader the leader's ID; 0 if the host knows none
  * @param stamp a checksum of the group's members; 0 if the host does not serve the group
  * @param hosts the members, unless the request had the same stamp; with the stamp 0, all hosts that this one knows
+ * @param retired the IDs of those hosts that are in none of this host's groups, and were not among the last members of the requested one
  */
-public record Placement(long leader, long stamp, List<HostAddress> hosts) {
+public record Placement(long leader, long stamp, List<HostAddress> hosts, Set<Long> retired) {
 
     /** The greatest number of hosts that a client or a service remembers. */
     public static final int HOSTS_MAX = 1_024;
@@ -21,6 +23,12 @@ public record Placement(long leader, long stamp, List<HostAddress> hosts) {
 
     public Placement {
         hosts = List.copyOf(hosts);
+        retired = Set.copyOf(retired);
+    }
+
+    /** A placement without retired hosts. */
+    public Placement(long leader, long stamp, List<HostAddress> hosts) {
+        this(leader, stamp, hosts, Set.of());
     }
 
     /** The stamp of these members; never 0. */

@@ -77,9 +77,9 @@ final class Administration {
 
     private CompletableFuture<Outcome> run(long group, AdminCall call, Caller caller) {
         if (call.verb() == AdminCall.Verb.LIST || call.verb() == AdminCall.Verb.SHOW) {
-            return CompletableFuture.completedFuture(page(call.verb() == AdminCall.Verb.SHOW
-                    ? Stream.of(group)
-                    : host.startedGroups().stream().filter(id -> id >= group)));
+            return CompletableFuture.completedFuture(call.verb() == AdminCall.Verb.SHOW
+                    ? page(Stream.of(group), known.lastMembers(group))
+                    : page(host.startedGroups().stream().filter(id -> id >= group), List.of()));
         }
         RaftNode<?> node = host.node(group).orElse(null);
         if (node == null) {
@@ -109,7 +109,8 @@ final class Administration {
         };
     }
 
-    private Outcome page(Stream<Long> groups) {
+    /** @param formerMembers where to search if this host has none of the groups */
+    private Outcome page(Stream<Long> groups, List<Member> formerMembers) {
         List<RaftNode<?>> nodes = groups.flatMap(id -> host.node(id).stream())
                 .limit(AdminAnswers.PAGE_GROUPS_MAX).toList();
         List<GroupDetails> details = new ArrayList<>();
@@ -118,7 +119,9 @@ final class Administration {
             details.add(node.details());
             rosters.put(details.getLast().group(), node.members());
         }
-        List<Member> members = rosters.values().stream().flatMap(List::stream).distinct().toList();
+        List<Member> members = nodes.isEmpty()
+                ? formerMembers
+                : rosters.values().stream().flatMap(List::stream).distinct().toList();
         return done(AdminAnswers.encode(
                 new AdminAnswers.Page(host.memberId(), details, known.locate(members), rosters)));
     }

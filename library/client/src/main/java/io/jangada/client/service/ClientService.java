@@ -166,7 +166,8 @@ public final class ClientService implements AutoCloseable {
             IoThreads threads = new IoThreads("client-service");
             try {
                 Warnings warnings = new Warnings();
-                KnownHosts known = new KnownHosts(addresses != null ? addresses : this::atSamePort,
+                KnownHosts known = new KnownHosts(host,
+                        addresses != null ? addresses : this::atSamePort,
                         warnings);
                 ServedGroups groups = new ServedGroups(settings, known);
                 TlsContexts contexts = tls == null

@@ -32,16 +32,16 @@ final class ServedGroups {
         }
         long id = group.sessions().group();
         groups.put(id, group);
-        known.add(group.node().members());
+        known.add(id, group.node().members());
         group.node().addObserver(new RaftObserver() {
             @Override
             public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
-                known.add(group.node().members());
+                known.add(id, group.node().members());
             }
 
             @Override
             public void stopped(Optional<Throwable> failure) {
-                known.add(group.node().members());
+                known.add(id, group.node().members());
                 if (failure.isEmpty()) { // Clients must hear of a failure.
                     groups.remove(id, group);
                 }
@@ -75,7 +75,7 @@ final class ServedGroups {
         }
         if (outcome instanceof Outcome.Failed failed && (failed.failure() == Failure.NOT_HERE
                 || failed.failure() == Failure.GROUP_FAILED)) {
-            return new Placement(0, 0, known.all());
+            return known.directions(request.group());
         }
         return group == null ? Placement.NONE : group.placement(request.stamp(), known);
     }

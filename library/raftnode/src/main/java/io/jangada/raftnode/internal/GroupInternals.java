@@ -151,6 +151,11 @@ public final class GroupInternals {
         return node.group().laziness().isLazy();
     }
 
+    /** Whether the group has removed this member, as far as it has heard. The answer stays after a stop. */
+    public boolean isRemoved() {
+        return node.group().status().isRemoved();
+    }
+
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
         return node.recovery().votingRight().state() == VotingRight.State.LOST_DATA;
