@@ -92,6 +92,9 @@ class GroupsCommandTest {
             list -w yaml;                                           not table or json
             show;                                                   GROUP
             add 1 0 localhost:1;                                    member id 0 means nobody
+            update 1 2 localhost;                                   is not HOST:PORT
+            recover 1 --confirm yes;                                is not the ID of a plan
+            recover 1 --confirm 1-1-00000000 --member 2;            is not for member 2
             """)
     void badArgumentsGetOneLine(String arguments, String error) {
         assertThat(run(1, arguments)).contains(error).hasLineCount(1);

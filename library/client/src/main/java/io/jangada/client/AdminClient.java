@@ -5,6 +5,7 @@ import io.jangada.client.internal.AdminAnswers;
 import io.jangada.client.internal.AdminCall;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.PlanId;
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.AppliedState;
@@ -152,6 +153,37 @@ public final class AdminClient {
                         AdminAnswers::comparison, ignored -> Optional.empty()));
     }
 
+    /**
+     * Says what a recovery from a lost majority would keep and lose, on the survivor with the latest log. It changes nothing. Throws if the
+     * group has a leader or a majority, or has stopped on that survivor. The client's timeout must cover {@link RaftNode#planRecovery}.
+     */
+    public PlannedRecovery planRecovery(long group) throws AdminException, InterruptedException {
+        return recovery(group).plan();
+    }
+
+    /** Like {@link #planRecovery(long)}, on {@code member}. If another recovery has stopped that member, the plan gives that recovery up. */
+    public PlannedRecovery planRecovery(long group, long member)
+            throws AdminException, InterruptedException {
+        return recovery(group).plan(member);
+    }
+
+    /**
+     * Lets a survivor go on alone. <b>The group loses the writes that the plan names.</b> The survivor plans again, and acts only if it gets
+     * the same plan. A repeated call recovers nothing, so you may retry after any failure.
+     *
+     * @param planId the {@link PlannedRecovery#id} of the plan that you accept
+     * @return true if the group serves again; false if the survivor's program must still start it: see {@code AdminAccess.withRestart}
+     * @throws IllegalArgumentException if {@code planId} is malformed
+     */
+    public boolean recover(long group, String planId) throws AdminException, InterruptedException {
+        PlanId plan = PlanId.parse(planId);
+        return recovery(group).confirm(plan);
+    }
+
+    private RemoteRecovery recovery(long group) throws AdminException, InterruptedException {
+        return new RemoteRecovery(client, group, showOnAllHosts(group), timeout);
+    }
+
     private GroupSurvey survey(AdminCall.Verb verb, long group, List<HostPort> first)
             throws AdminException, InterruptedException {
         return new Surveyor(client,
@@ -259,7 +291,7 @@ public final class AdminClient {
                         : why));
     }
 
-    private static String silence(GroupSurvey survey) {
+    static String silence(GroupSurvey survey) {
         return survey.unanswered().isEmpty() ? "" : "; " + Surveyor.describe(survey.unanswered());
     }
 

@@ -2,7 +2,10 @@
 package io.jangada.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.client.internal.PlanId;
+import io.jangada.network.HostPort;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -11,6 +14,7 @@ import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.status.internal.MemberDetails;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -188,6 +192,21 @@ class GroupVerdictTest {
 
         assertThat(verdict().problems()).map(GroupProblem::kind)
                 .doesNotContain(GroupProblem.GENERATIONS_DIFFER);
+    }
+
+    @Test
+    void majorityThatOnlyTheOperatorReachesPreventsARecovery() throws IOException {
+        view(1).leader = 0;
+        view(2).leader = 0;
+        var survey = new GroupSurvey(Map.of(1L, verdict()), Map.of(), Map.of(), Map.of());
+        try (RaftClient unused = RaftClient.builder(7, List.of(new HostPort("127.0.0.1", 1)))
+                .open()) {
+            var recovery = new RemoteRecovery(unused, 1, survey, TestHosts.LONG);
+
+            assertThatThrownBy(() -> recovery.plan(1)).hasMessageContaining("while a majority");
+            assertThatThrownBy(() -> recovery.confirm(new PlanId(1, 1, 0)))
+                    .hasMessageContaining("while a majority");
+        }
     }
 
     private void assertOnlyMissing(String explanation) {

@@ -22,7 +22,7 @@ import java.util.Map;
 public final class AdminAnswers {
     /** A page with so many groups may have a successor. */
     public static final int PAGE_GROUPS_MAX = 200;
-    private static final int COUNT_MAX = 1 << 16;
+    static final int COUNT_MAX = 1 << 16;
 
     /**
      * Some groups of the host {@code memberId}, and where their members serve clients.

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of a client or a service: one event loop, and threads on demand for names and certificate files. Thread-safe. */
+/** The threads of a client or a service: one event loop, and threads on demand for names, certificate files and recoveries. Thread-safe. */
 public final class IoThreads {
     private static final long CLOSE_SECONDS = 5;
 

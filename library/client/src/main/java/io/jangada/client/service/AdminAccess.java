@@ -3,6 +3,7 @@ package io.jangada.client.service;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -13,15 +14,28 @@ public final class AdminAccess {
     /** Empty for loopback. */
     private final Set<String> commonNames;
     private final @Nullable Path exportDirectory;
+    private final @Nullable Restart restart;
 
-    private AdminAccess(Set<String> commonNames, @Nullable Path exportDirectory) {
+    /** Starts a group again after an operator has recovered it. */
+    @FunctionalInterface
+    public interface Restart {
+        /**
+         * Starts {@code group} as after a restart of the program, and serves its new node. The old state machine has had its last call: close
+         * its storage, and make a new one on the same files. A background thread calls this method, which may block.
+         */
+        void start(long group) throws IOException;
+    }
+
+    private AdminAccess(Set<String> commonNames, @Nullable Path exportDirectory,
+            @Nullable Restart restart) {
         this.commonNames = commonNames;
         this.exportDirectory = exportDirectory;
+        this.restart = restart;
     }
 
     /** Every connection from a loopback address. That includes all users of this machine, and all clients of a proxy or a sidecar on it. */
     public static AdminAccess loopback() {
-        return new AdminAccess(Set.of(), null);
+        return new AdminAccess(Set.of(), null, null);
     }
 
     /**
@@ -35,12 +49,17 @@ public final class AdminAccess {
             throw new IllegalArgumentException("commonNames is " + commonNames
                     + ": name at least one certificate, and leave no name blank");
         }
-        return new AdminAccess(Set.copyOf(commonNames), null);
+        return new AdminAccess(Set.copyOf(commonNames), null, null);
     }
 
     /** This access, with the right to write exports into {@code directory}. It must exist, and should hold nothing else. */
     public AdminAccess withExportDirectory(Path directory) {
-        return new AdminAccess(commonNames, requireNonNull(directory, "directory"));
+        return new AdminAccess(commonNames, requireNonNull(directory, "directory"), restart);
+    }
+
+    /** This access, with a way to start a recovered group. Without one, the group stays stopped until your program starts it. */
+    public AdminAccess withRestart(Restart value) {
+        return new AdminAccess(commonNames, exportDirectory, requireNonNull(value, "restart"));
     }
 
     boolean needsCertificates() {
@@ -51,6 +70,10 @@ public final class AdminAccess {
         return needsCertificates()
                 ? caller.commonName().filter(commonNames::contains).isPresent()
                 : caller.address().getAddress().isLoopbackAddress();
+    }
+
+    Optional<Restart> restart() {
+        return Optional.ofNullable(restart);
     }
 
     Optional<Path> exportDirectory() {

@@ -9,6 +9,8 @@ import io.jangada.client.internal.AdminCall;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.PlanId;
+import io.jangada.client.internal.PlanSummary;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.ChangeRefusal;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +50,16 @@ final class Administration {
     private final @Nullable AdminAccess access;
     private final KnownHosts known;
     private final Warnings warnings;
+    private final ConfirmedRecoveries recoveries;
     private final Set<String> openExports = ConcurrentHashMap.newKeySet();
 
     Administration(RaftHost host, @Nullable AdminAccess access, KnownHosts known,
-            Warnings warnings) {
+            Warnings warnings, Executor blocking) {
         this.host = host;
         this.access = access;
         this.known = known;
         this.warnings = warnings;
+        recoveries = new ConfirmedRecoveries(host, access, blocking);
     }
 
     /** The future never completes exceptionally. */
@@ -81,6 +86,12 @@ final class Administration {
                     ? page(Stream.of(group), known.lastMembers(group))
                     : page(host.startedGroups().stream().filter(id -> id >= group), List.of()));
         }
+        if (call.verb() == AdminCall.Verb.RECOVER) {
+            PlanId plan = PlanId.parse(call.name());
+            LOGGER.log(Level.INFO, "administration call=RECOVER group=" + group + " plan=" + plan
+                    + " from=" + caller);
+            return recoveries.confirm(group, plan);
+        }
         RaftNode<?> node = host.node(group).orElse(null);
         if (node == null) {
             return failed(Failure.NOT_HERE, "the host has not started group " + group);
@@ -105,7 +116,10 @@ final class Administration {
             case EXPORT -> export(node, call.name());
             case COMPARE -> node.compareMembers(call.within())
                     .thenApply(found -> done(AdminAnswers.encode(found)));
-            case LIST, SHOW -> throw new IllegalStateException(call.verb() + " needs no node");
+            case PLAN_RECOVERY ->
+                node.planRecovery().thenApply(plan -> done(PlanSummary.of(host, plan).answer()));
+            case LIST, SHOW, RECOVER ->
+                throw new IllegalStateException(call.verb() + " needs no node");
         };
     }
 
@@ -185,11 +199,11 @@ final class Administration {
                 : failure.getMessage();
     }
 
-    private static Outcome done(Bytes result) {
+    static Outcome done(Bytes result) {
         return new Outcome.Done(0, result);
     }
 
-    private static CompletableFuture<Outcome> failed(Failure failure, String why) {
+    static CompletableFuture<Outcome> failed(Failure failure, String why) {
         return CompletableFuture.completedFuture(new Outcome.Failed(failure, why));
     }
 }

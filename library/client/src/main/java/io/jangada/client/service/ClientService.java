@@ -175,7 +175,9 @@ public final class ClientService implements AutoCloseable {
                         : tls.open(threads.blocking());
                 ServicePort port = new ServicePort(
                         new ServiceParts(settings, threads, groups,
-                                new Administration(host, admin, known, warnings), warnings),
+                                new Administration(host, admin, known, warnings,
+                                        threads.blocking()),
+                                warnings),
                         contexts);
                 return new ClientService(threads, groups, port.listen(listen));
             } catch (IOException | RuntimeException e) {

@@ -151,7 +151,7 @@ final class GroupOutputs {
         return output;
     }
 
-    private static Output withWarnings(Output output, GroupSurvey survey) {
+    static Output withWarnings(Output output, GroupSurvey survey) {
         survey.unanswered()
                 .forEach((address, why) -> output.warn("no answer from " + address + ": " + why));
         for (long group : survey.groups()) {

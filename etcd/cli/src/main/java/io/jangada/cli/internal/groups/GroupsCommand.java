@@ -3,6 +3,7 @@ package io.jangada.cli.internal.groups;
 
 import io.jangada.client.AdminClient;
 import io.jangada.client.GroupSurvey;
+import io.jangada.client.internal.PlanId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
@@ -132,6 +133,28 @@ public final class GroupsCommand {
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {
         return options.run(admin -> GroupOutputs.comparison(group, admin.compare(group)));
+    }
+
+    @Command(name = "recover", description = "Print the plan to continue a group that has lost its majority. Acts only with --confirm, and may then lose writes.", mixinStandardHelpOptions = true)
+    int recover(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Option(names = "--member", paramLabel = "ID", description = "On this survivor (default: the latest log).") @Nullable String member,
+            @Option(names = "--confirm", paramLabel = "PLAN", description = "Carry out the plan with this ID, unless it is outdated.") @Nullable String plan)
+            throws IOException, InterruptedException {
+        Long survivor = member == null ? null : GroupsOptions.id("--member", member);
+        if (plan == null) {
+            return options.run(admin -> RecoveryOutputs.plan(group,
+                    survivor == null
+                            ? admin.planRecovery(group)
+                            : admin.planRecovery(group, survivor),
+                    admin.show(group)));
+        }
+        PlanId confirmed = PlanId.parse(plan);
+        if (survivor != null && survivor != confirmed.member()) {
+            throw CommandFailure.error("the plan " + plan + " is not for member " + member);
+        }
+        return options.run(
+                admin -> RecoveryOutputs.recovered(group, confirmed, admin.recover(group, plan)));
     }
 
     private static Member member(String name, String id, String address) {

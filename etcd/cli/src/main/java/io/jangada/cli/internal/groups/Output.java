@@ -29,7 +29,7 @@ final class Output {
         this.columns = List.of(columns);
     }
 
-    /** Each cell is a number, a text, a list of texts or of problems, or null if it is unknown. */
+    /** Each cell is a number, a flag, a text, a list of texts or of problems, or null if it is unknown. */
     Output row(@Nullable Object... cells) {
         rows.add(Arrays.asList(cells));
         return this;
@@ -94,6 +94,7 @@ final class Output {
     private static JsonElement json(@Nullable Object value) {
         return switch (value) {
             case null -> JsonNull.INSTANCE;
+            case Boolean flag -> new JsonPrimitive(flag);
             case Number number -> new JsonPrimitive(number);
             case List<?> list -> {
                 JsonArray array = new JsonArray();

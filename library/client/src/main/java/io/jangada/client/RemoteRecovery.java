@@ -1,0 +1,97 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.client;
+
+import io.jangada.client.internal.AdminCall;
+import io.jangada.client.internal.Failure;
+import io.jangada.client.internal.Outcome;
+import io.jangada.client.internal.PlanId;
+import io.jangada.client.internal.PlanSummary;
+import io.jangada.network.HostPort;
+import io.jangada.raftnode.GroupDetails;
+import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The operator's side of a recovery in place. The survivor decides whether it may recover. But it may only be partitioned from members that
+ * the operator reaches, so the survey can refuse too. Nothing is retried, because the survey would be outdated. The methods block.
+ */
+record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duration timeout) {
+
+    /** Plans on the member that the survivors would choose: the latest log, and then the lowest ID. */
+    PlannedRecovery plan() throws AdminException, InterruptedException {
+        checkMajorityIsLost();
+        RaftStatus best = survey.members(group).stream()
+                .filter(one -> GroupVerdict.hasState(one)
+                        && !GroupVerdict.reports(one, GroupProblem.REMOVED))
+                .map(GroupDetails::status)
+                .max(Comparator.comparing(RaftStatus::last).thenComparing(one -> !one.stopped())
+                        .thenComparing(RaftStatus::memberId, Comparator.reverseOrder()))
+                .orElseThrow(
+                        () -> refusal("has no member with a state among the hosts that answer"));
+        if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.
+            throw refusal("has stopped on member " + Long.toHexString(best.memberId())
+                    + ", which has the latest log among those that answer: read its problem."
+                    + " Then start the group on all survivors, or name the member to recover on");
+        }
+        return plan(best.memberId());
+    }
+
+    PlannedRecovery plan(long member) throws AdminException, InterruptedException {
+        checkMajorityIsLost();
+        Outcome outcome = ask(member, new AdminCall(AdminCall.Verb.PLAN_RECOVERY, timeout));
+        if (outcome instanceof Outcome.Failed(Failure failure, String why)) {
+            throw failure.leavesDoubt()
+                    ? new AdminException(Failure.UNREACHABLE, why
+                            + "; the timeout must cover three election timeouts, the group's proposal timeout, and up to 3 s more")
+                    : new AdminException(failure, why);
+        }
+        return AdminClient.decode(outcome,
+                in -> new PlannedRecovery(in.sizedBytes().toUtf8(), PlanSummary.read(in)));
+    }
+
+    /** Returns whether the group serves. */
+    boolean confirm(PlanId plan) throws AdminException, InterruptedException {
+        boolean isRepeated = survey.members(group).stream().anyMatch(
+                one -> one.status().memberId() == plan.member()
+                        && one.generation() == plan.generation());
+        if (!isRepeated && !survey.groups().isEmpty()) {
+            checkMajorityIsLost();
+        }
+        Outcome outcome = ask(plan.member(),
+                new AdminCall(AdminCall.Verb.RECOVER, 0, List.of(), plan.toString(), timeout));
+        if (outcome instanceof Outcome.Failed(Failure failure, String why)) {
+            throw new AdminException(failure, why);
+        }
+        return AdminClient.decode(outcome, FieldReader::flag);
+    }
+
+    private void checkMajorityIsLost() throws AdminException {
+        GroupVerdict verdict = survey.verdict(group)
+                .orElseThrow(() -> AdminClient.notFound(group, survey));
+        if (verdict.leader().isPresent()) {
+            throw refusal(
+                    "cannot be recovered while member " + Long.toHexString(survey.leaderId(group))
+                            + " leads it: remove or replace lost members instead");
+        }
+        if (verdict.spareCount().orElse(-1) >= 0) {
+            throw refusal(
+                    "cannot be recovered while a majority of its voters runs: if they elect no leader, check their addresses and the network");
+        }
+    }
+
+    private Outcome ask(long member, AdminCall call) throws InterruptedException {
+        HostPort address = survey.hosts().get(member);
+        return address == null
+                ? new Outcome.Failed(Failure.UNREACHABLE, "member " + Long.toHexString(member)
+                        + " is not among the hosts that answer" + AdminClient.silence(survey))
+                : AdminClient.ask(client, address, group, call);
+    }
+
+    private AdminException refusal(String why) {
+        return new AdminException(Failure.INVALID, "group " + group + " " + why);
+    }
+}
