@@ -11,6 +11,7 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
+import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.RaftNode;
@@ -67,7 +68,10 @@ public final class AdminClient {
     /** Describes one group. Throws if no host that answers has started it. */
     public GroupSurvey show(long group) throws AdminException, InterruptedException {
         GroupSurvey survey = survey(AdminCall.Verb.SHOW, group, seeds);
-        if (survey.groups().isEmpty()) {
+        // The two generations of a recovered group do not name each other as members.
+        if (survey.groups().isEmpty() || survey.members(group).stream()
+                .anyMatch(one -> one.generation() > 0
+                        || GroupVerdict.reports(one, GroupProblem.FAILED))) {
             survey = showOnAllHosts(group);
         }
         if (survey.groups().isEmpty()) {
@@ -87,7 +91,8 @@ public final class AdminClient {
         return survey.unanswered().isEmpty()
                 ? new AdminException(Failure.NOT_HERE, "no known host has started group " + group)
                 : new AdminException(Failure.UNREACHABLE,
-                        "group " + group + " may be on a host that does not answer"
+                        "no host that answers has started group " + group
+                                + ", but it may be on a host that does not"
                                 + silence(survey));
     }
 

@@ -114,6 +114,20 @@ class AdminTest {
     }
 
     @Test
+    void showFindsAnotherGenerationThatTheSeedDoesNotName() throws Exception {
+        RaftHost first = hosts.open(1, it -> it.admin(AdminAccess.loopback())).host();
+        Member second = hosts.open(2, it -> it.admin(AdminAccess.loopback())).member();
+        hosts.begin(1, 2);
+        first.create(GroupConfig.builder(2, GroupStart.NEW, List.of(hosts.get(1).member())).build(),
+                1);
+        hosts.begin(2, 1);
+        hosts.start(2, GroupConfig.builder(2, GroupStart.NEW, List.of(second)));
+
+        assertThat(hosts.client().admin().show(2).problems(2)).map(GroupProblem::kind)
+                .contains(GroupProblem.GENERATIONS_DIFFER);
+    }
+
+    @Test
     void administrationIsOffByDefault() throws IOException {
         hosts.begin(1, 1);
         RawClient raw = hosts.closing(new RawClient(hosts.get(1).service().address())).greet();
