@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * Administers the groups of a cluster from another process; {@link RaftClient#admin} returns it. The hosts must allow that: see
- * {@code ClientService.Builder.admin}. A change goes to the group's leader. The client repeats it until its timeout while the group cannot
- * take it. Thread-safe; all methods block.
+ * {@code ClientService.Builder.admin}. A change goes to the group's leader, or through a follower if the leader's host does not answer.
+ * The client repeats it until its timeout while the group cannot take it. Thread-safe; all methods block.
  */
 public final class AdminClient {
     /** A host describes its groups without waiting for any of them. */
@@ -200,7 +200,8 @@ public final class AdminClient {
             throws AdminException, InterruptedException {
         Function<Duration, AdminCall> call = left -> new AdminCall(verb, leaving, added, "", left);
         return run(group,
-                new Job<>("leader", survey -> survey.leader(group), call, AdminAnswers::members,
+                new Job<>("leader", survey -> survey.verdict(group).flatMap(GroupVerdict::witness),
+                        call, AdminAnswers::members,
                         survey -> made(call.apply(timeout), group, survey)));
     }
 

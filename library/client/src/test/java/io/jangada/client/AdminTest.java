@@ -17,6 +17,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import io.jangada.network.tls.TlsClient;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupProblem;
@@ -24,6 +25,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,6 +127,22 @@ class AdminTest {
 
         assertThat(hosts.client().admin().show(2).problems(2)).map(GroupProblem::kind)
                 .contains(GroupProblem.GENERATIONS_DIFFER);
+    }
+
+    @Test
+    void changeGoesThroughAFollowerIfTheLeadersHostRefusesTheCaller() throws Exception {
+        hosts.open(2, it -> it.admin(AdminAccess.loopback()));
+        RaftNode<?> leader = hosts.begin(1, 1).getFirst().node();
+        leader.readIndex().join();
+        assertThat(leader.membership().addLearner(join(2)).join())
+                .isInstanceOf(ChangeResult.Done.class);
+        AdminClient admin = hosts.client(hosts.get(2).relay().address(), it -> it).admin();
+
+        assertThat(admin.update(1, hosts.get(2).member()).learners()).containsExactly(2L);
+
+        GroupSurvey survey = admin.show(1);
+        assertThat(survey.leaderId(1)).isOne();
+        assertThat(survey.survivableFailures(1)).isEmpty();
     }
 
     @Test
