@@ -4,6 +4,8 @@ package io.jangada.network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -92,6 +94,16 @@ public interface Network extends AutoCloseable {
      * nothing.
      */
     default void forgetPeer(long peer) {}
+
+    /**
+     * Finds the first of these addresses at which the member answers. It may be any member, also this one. Never blocks, and leaves the
+     * connections to the peers alone. The future must complete within a time limit, and not exceptionally.
+     *
+     * <p>By default finds none. A host then cannot tell a mistyped address from a new one, and uses the newest.
+     */
+    default CompletableFuture<Optional<HostPort>> locate(PeerAddress member) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     /** The statistics of each peer, in ascending order of IDs. */
     List<PeerStats> stats();

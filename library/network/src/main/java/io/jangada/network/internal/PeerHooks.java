@@ -31,4 +31,9 @@ public interface PeerHooks {
 
     /** The member at the address of {@code peer} has refused this one, because their cluster IDs differ. Called at each attempt. */
     default void foundOtherCluster(long peer) {}
+
+    /** Whether the network {@linkplain io.jangada.network.Network#locate locates} members. */
+    default boolean locatesMembers() {
+        return true;
+    }
 }

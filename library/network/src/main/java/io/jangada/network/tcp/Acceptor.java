@@ -37,6 +37,8 @@ final class Acceptor {
     private static final long NO_GROUP = 0;
     /** Part of the protocol: by these words in a refusal, the other end learns that the cluster IDs differ. */
     static final String OTHER_CLUSTER = " is not this member's cluster ";
+    /** Part of the protocol: by these words in a refusal, an {@link AddressProbe} learns that it has found its member. */
+    static final String OWN_ID = " is this member's own, or nobody's";
 
     /** The network's information about peers. Event loops call it; it never waits for a lock. */
     interface Peers {
@@ -201,6 +203,13 @@ final class Acceptor {
             done = true;
             try {
                 Hello hello = Hello.decode(body, doorkeeper.newestProtocol());
+                if (isAddressProbe(hello)) { // Like the refusal below, but no reason for a warning.
+                    current.sendAndClose(FrameKind.REFUSAL,
+                            StandardCharsets.UTF_8
+                                    .encode("member id " + Long.toHexString(hello.from()) + OWN_ID),
+                            "probed");
+                    return;
+                }
                 check(hello);
                 doorkeeper.decide(current, hello.from(), hello.offer().credential(),
                         verdict -> decided(current, hello, verdict));
@@ -248,6 +257,11 @@ final class Acceptor {
                         "asked for group " + group));
     }
 
+    private boolean isAddressProbe(Hello hello) {
+        return hello.clusterId() == identity.clusterId() && hello.to() == identity.memberId()
+                && hello.from() == hello.to();
+    }
+
     private void check(Hello hello) throws ProtocolException {
         if (hello.clusterId() != identity.clusterId()) {
             throw new ProtocolException("cluster " + Long.toHexString(hello.clusterId())
@@ -260,7 +274,7 @@ final class Acceptor {
         }
         if (hello.from() == identity.memberId() || hello.from() == 0) {
             throw new ProtocolException("member id " + Long.toHexString(hello.from())
-                    + " is this member's own, or nobody's");
+                    + OWN_ID);
         }
     }
 

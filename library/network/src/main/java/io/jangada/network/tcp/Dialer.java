@@ -104,8 +104,20 @@ final class Dialer {
      */
     Dialing dial(long peer, HostPort address, StreamKind stream, EventLoop loop,
             Attempt attempt) {
-        var dialing = new Dialing(new Hello(identity.clusterId(), identity.memberId(), peer, stream,
-                compression, doorkeeper.offer()), address, loop, attempt);
+        return dial(hello(identity.memberId(), peer, stream), address, loop, attempt);
+    }
+
+    /** Begins an attempt of an {@link AddressProbe}, on {@code loop}. */
+    void probe(long member, HostPort address, EventLoop loop, Attempt attempt) {
+        var ignored = dial(hello(member, member, StreamKind.MESSAGES), address, loop, attempt);
+    }
+
+    private Hello hello(long from, long to, StreamKind stream) {
+        return new Hello(identity.clusterId(), from, to, stream, compression, doorkeeper.offer());
+    }
+
+    private Dialing dial(Hello hello, HostPort address, EventLoop loop, Attempt attempt) {
+        var dialing = new Dialing(hello, address, loop, attempt);
         Optional<SocketAddress> known = Names.known(address, sockets);
         if (known.isPresent()) {
             dialing.begin(List.of(known.get()));

@@ -102,6 +102,9 @@ final class PeerLink {
     private volatile PeerStats.Connection status = new PeerStats.Connection(Optional.empty(), 0,
             "");
 
+    /** The address of the open connections. Written by the event loop, read by any thread. */
+    private volatile @Nullable HostPort inUse;
+
     /** A link that does nothing before {@link #open}. */
     PeerLink(PeerAddress address, EventLoop loop, Executor blocking, Dialer dialer,
             TcpLimits limits,
@@ -134,6 +137,10 @@ final class PeerLink {
 
     boolean isConnected() {
         return status.since().isPresent();
+    }
+
+    boolean isConnectedAt(HostPort place) {
+        return place.equals(inUse);
     }
 
     boolean isCongested() {
@@ -324,6 +331,7 @@ final class PeerLink {
             attempt = null;
             connection = established;
             entries = forEntries;
+            inUse = target;
             triedAddresses = 0;
             failures = 0;
             isGone = false;
@@ -399,6 +407,7 @@ final class PeerLink {
         Connection forEntries = entries;
         connection = null;
         entries = null;
+        inUse = null;
         if (forMessages != null && forEntries != null) {
             forMessages.close(reason);
             forEntries.close(reason);

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -343,6 +344,23 @@ public final class TcpNetwork implements Network {
     public boolean isConnected(long peer) {
         PeerLink link = links.get(peer);
         return link != null && link.isConnected();
+    }
+
+    @Override
+    public CompletableFuture<Optional<HostPort>> locate(PeerAddress member) {
+        boolean listensNowhere = member.id() == identity.memberId() && bound.isEmpty();
+        if (listensNowhere || !options.hooks().locatesMembers()) {
+            return Network.super.locate(member);
+        }
+        return new AddressProbe(member, address -> isInUse(member.id(), address), dialer,
+                runtime.loops().next(), Patience.full(limits.times())).start();
+    }
+
+    private boolean isInUse(long member, HostPort address) {
+        PeerLink link = links.get(member);
+        return member == identity.memberId()
+                ? bound.contains(address)
+                : link != null && link.isConnectedAt(address);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.network.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.RecordingListener;
 import io.jangada.network.Samples;
@@ -43,13 +44,39 @@ class TcpHandshakeTest {
     }
 
     @Test
+    void memberIsLocatedOnlyWhereItAnswersAndKeepsItsConnections() throws Exception {
+        Member one = members.start(1);
+        Member two = members.start(2);
+        HostPort ofOtherCluster = members.start(new TcpIdentity(8, 2), Members.LIMITS).address();
+        HostPort alias = new HostPort("localhost", two.address().port());
+        one.network().addPeer(Members.peer(2, two.address()));
+        one.network().send(1, Samples.numbered(1, 2, 1));
+        assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 1));
+
+        for (Member asking : List.of(one, two)) {
+            TcpNetwork network = asking.network();
+            assertThat(network.locate(Members.peer(2, one.address(), ofOtherCluster)).get())
+                    .isEmpty();
+            assertThat(network.locate(Members.peer(2, one.address(), alias, two.address())).get())
+                    .contains(alias);
+            assertThat(network.locate(Members.peer(2, two.address())).get())
+                    .contains(two.address());
+        }
+
+        one.network().send(1, Samples.numbered(1, 2, 2));
+        assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 2));
+        assertThat(one.network().stats().get(0).connection().connects()).isEqualTo(1);
+    }
+
+    @Test
     void strangersAreRefusedWithTheReason() throws Exception {
         Member one = members.start(1);
         one.network().removePeer(4);
 
         refused(one, new Hello(8, 2, 1, StreamKind.MESSAGES), "cluster 8");
         refused(one, new Hello(Members.CLUSTER, 2, 3, StreamKind.MESSAGES), "member 3 is wanted");
-        refused(one, new Hello(Members.CLUSTER, 1, 1, StreamKind.SNAPSHOT), "own");
+        refused(one, new Hello(Members.CLUSTER, 1, 1, StreamKind.SNAPSHOT),
+                "member id 1 is this member's own, or nobody's");
         refused(one, new Hello(Members.CLUSTER, 0, 1, StreamKind.MESSAGES), "nobody");
         removed(one, new Hello(Members.CLUSTER, 4, 1, StreamKind.MESSAGES));
     }

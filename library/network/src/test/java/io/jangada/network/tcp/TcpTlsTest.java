@@ -59,6 +59,16 @@ class TcpTlsTest {
         members.close();
     }
 
+    @Test
+    void memberIsLocatedOnlyAtANameOfItsCertificate() throws Exception {
+        Member one = members.start(1, options(authority.mutual("one", HOST)));
+        Member two = members.start(2, options(authority.mutual("two", HOST)));
+        HostPort alias = new HostPort("localhost", two.address().port());
+
+        assertThat(one.network().locate(Members.peer(2, alias, two.address())).get())
+                .contains(two.address());
+    }
+
     /** The first handshake of a JVM is slow, so this happens in healthy starts. */
     @Test
     void peerThatGivesUpTheHandshakeCausesNoWarning() throws Exception {

@@ -52,6 +52,12 @@ public final class PeerPort implements Admission, PeerHooks {
         ScriptMessages.established(self, peer);
     }
 
+    /* As in etcd, the member list alone decides: an operator updates a peer URL first, and then restarts the member there. */
+    @Override
+    public boolean locatesMembers() {
+        return false;
+    }
+
     @Override
     public void mistakenFor(long peer, long wanted) {
         if (mismatches.add("member " + wanted)) {
