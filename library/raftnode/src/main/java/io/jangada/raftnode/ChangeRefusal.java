@@ -3,9 +3,9 @@ package io.jangada.raftnode;
 
 /** The reason why {@link Membership} refused or gave up a change. */
 public enum ChangeRefusal {
-    /** This member is not the leader. Only the leader can tell whether the change is safe. */
+    /** The call has not reached a leader, or that member no longer leads. Only the leader can tell whether the change is safe. */
     NOT_LEADER(true),
-    /** The group does not have this member. */
+    /** The group does not have this member, or the member is not at the given address. */
     UNKNOWN_MEMBER(false),
     /** The member already has the role that the change would give it. */
     ALREADY_THERE(false),

@@ -9,7 +9,7 @@ public sealed interface ChangeResult {
     /**
      * The change is in force, and the group has left any joint configuration.
      *
-     * @param confState the membership that this member has applied
+     * @param confState the membership that this member has applied; the leader's, if this member has forwarded the call
      */
     record Done(ConfState confState) implements ChangeResult {}
 

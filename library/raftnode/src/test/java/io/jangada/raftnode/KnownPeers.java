@@ -11,17 +11,24 @@ import io.jangada.network.SnapshotSource;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** A network that remembers which addresses it was given. */
 final class KnownPeers implements Network {
     final SortedMap<Long, List<HostPort>> addresses = new TreeMap<>();
     LongPredicate congested = peer -> false;
     Predicate<Bytes> losesNote = note -> false;
+    /** Whether {@link #locate} finds a member at an address. */
+    BiPredicate<Long, HostPort> answers = (member, address) -> false;
+    UnaryOperator<Bytes> changesNote = note -> note;
     private final Network network;
 
     KnownPeers(Network network) {
@@ -57,6 +64,12 @@ final class KnownPeers implements Network {
     }
 
     @Override
+    public CompletableFuture<Optional<HostPort>> locate(PeerAddress member) {
+        return CompletableFuture.completedFuture(member.addresses().stream()
+                .filter(one -> answers.test(member.id(), one)).findFirst());
+    }
+
+    @Override
     public void start(NetworkListener listener) throws ListenException {
         network.start(listener);
     }
@@ -69,7 +82,7 @@ final class KnownPeers implements Network {
     @Override
     public void sendNote(long peer, Bytes note) {
         if (!losesNote.test(note)) {
-            network.sendNote(peer, note);
+            network.sendNote(peer, changesNote.apply(note));
         }
     }
 

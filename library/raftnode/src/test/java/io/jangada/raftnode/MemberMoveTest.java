@@ -104,7 +104,7 @@ class MemberMoveTest {
         assertThat(List.of(hosts.cluster.result(membership.move(3, member(2), WHILE)),
                 hosts.cluster.result(membership.move(9, member(4), WHILE)),
                 hosts.cluster.result(membership.move(3, member(9), WHILE)),
-                hosts.cluster.result(hosts.node(2, 1).membership().move(3, member(4), WHILE))))
+                hosts.cluster.result(hosts.node(4, 1).membership().move(3, member(4), WHILE))))
                 .extracting(result -> ((ChangeResult.Refused) result).reason())
                 .containsExactly(ChangeRefusal.ALREADY_THERE, ChangeRefusal.UNKNOWN_MEMBER,
                         ChangeRefusal.NOT_CAUGHT_UP, ChangeRefusal.NOT_LEADER);

@@ -164,7 +164,7 @@ class OneCallMembershipTest {
     }
 
     @Test
-    void aFollowerPassesALearnerOnAndNamesTheLeaderForTheRest() throws Exception {
+    void aFollowerPassesALearnerOnAndGetsTheLeadersRefusal() throws Exception {
         Cluster cluster = Cluster.of(3);
         long leader = cluster.awaitLeader();
         Membership elsewhere = membership(cluster, follower(cluster, leader));
@@ -172,12 +172,9 @@ class OneCallMembershipTest {
                 List.of(4L));
         assertThat(cluster.result(elsewhere.promote(4)))
                 .isInstanceOfSatisfying(ChangeResult.Refused.class, refused -> {
-                    assertThat(refused.reason()).isEqualTo(ChangeRefusal.NOT_LEADER);
+                    assertThat(refused.reason()).isEqualTo(ChangeRefusal.NOT_CAUGHT_UP);
                     assertThat(refused.leader()).isEqualTo(leader);
                 });
-        assertRefused(cluster.result(elsewhere.addVoter(member(5), WITHIN)),
-                ChangeRefusal.NOT_LEADER);
-        assertRefused(cluster.result(elsewhere.remove(leader)), ChangeRefusal.NOT_LEADER);
         assertDone(cluster.result(elsewhere.remove(4)), List.of(1L, 2L, 3L), List.of());
     }
 

@@ -155,16 +155,18 @@ public final class ClusterChanges {
     }
 
     /* Refuses to promote a learner that is far behind, as etcd does. If the call waited instead, it might promote the learner after its
-     * client has given up, and a repeated call would fail. A member that no longer leads has no progress to check; the promotion itself
-     * then reports the new leader. */
+     * client has given up, and a repeated call would fail. A member that no longer leads has no progress to check, so the new
+     * leader must get the request. */
     private CompletableFuture<ChangeResult> promote(long id) {
         return member.node().coreStatus()
-                .thenCompose(core -> core.progress().isEmpty()
-                        || (connected.test(id) && VoterPromotion.isNear(id, core))
-                                ? member.node().membership().promote(id)
-                                : CompletableFuture.completedFuture(new ChangeResult.Refused(
-                                        ChangeRefusal.NOT_CAUGHT_UP, member.memberId(),
-                                        "member " + Long.toHexString(id) + " is not near")));
+                .thenCompose(core -> connected.test(id) && VoterPromotion.isNear(id, core)
+                        ? member.node().membership().promote(id)
+                        : CompletableFuture.completedFuture(new ChangeResult.Refused(
+                                core.progress().isEmpty()
+                                        ? ChangeRefusal.NOT_LEADER
+                                        : ChangeRefusal.NOT_CAUGHT_UP,
+                                member.memberId(),
+                                "member " + Long.toHexString(id) + " is not near")));
     }
 
     private static Bytes attachment(long id, PeerUrls urls, boolean isLearner) {

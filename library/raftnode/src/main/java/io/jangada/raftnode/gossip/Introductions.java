@@ -144,6 +144,7 @@ public final class Introductions {
         ticks++;
         Set<Long> recipients = peers.all();
         recovery.tick(recipients);
+        peers.checkAddresses();
         if (ticks % REPEAT_TICKS == 0) {
             peers.tick();
             recovery.pages().repeat();
@@ -200,7 +201,7 @@ public final class Introductions {
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),
-                        true, peers.stalls(self)));
+                        true, peers.stalls(self), true));
     }
 
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */

@@ -10,6 +10,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Roster;
 import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
+import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -84,6 +85,13 @@ final class PeerMessageHandler implements NetworkListener {
                         .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
             }
+            case PeerMessage.ChangeWanted asked -> {
+                CompletableFuture<?> unusedEnd = group(asked.group())
+                        .map(node -> node.membership.answer(asked.change()))
+                        .orElse(CompletableFuture.completedFuture(ChangeAnswer.NOT_HERE))
+                        .thenAccept(answer -> reply
+                                .accept(new PeerMessage.Answer(asked.number(), answer.encode())));
+            }
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
                         group(asked.group()).map(RecoveryPlanner::logEnd).orElse(Bytes.EMPTY)));
@@ -120,6 +128,7 @@ final class PeerMessageHandler implements NetworkListener {
     @Override
     public void connected(long peer) {
         host.introductions.introduce(peer);
+        host.peers.connected(peer);
     }
 
     @Override

@@ -172,7 +172,7 @@ public final class RunningNode<R> {
                 () -> setup == null ? 0 : setup.configuredToIndex());
         snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets,
                 guarded.isPersistent(), applier, peers, agreement);
-        membership = new MembershipCalls(group, loop, effects);
+        membership = new MembershipCalls(group, loop, effects, host.peers, host.questions);
         leadership = new Leadership(group, loop, effects, sleep);
         sessions = new SessionProposals<>(group, proposals, setup, host.introductions.clocks(),
                 host.bursts);

@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of the calls of {@code Membership}. Each object belongs to one call, on the node loop.
  */
-public final class MembershipSteps {
-    public static final Verdict NEXT = new Verdict.Next();
-    private static final Verdict WAIT = new Verdict.Wait();
+final class MembershipSteps {
+    static final Verdict NEXT = new Verdict.Next();
+    static final Verdict WAIT = new Verdict.Wait();
 
     private MembershipSteps() {}
 
     /** Ends the call if {@code check} returns a result. */
-    public static MembershipStep check(Function<MembershipView, Optional<ChangeResult>> check) {
+    static MembershipStep check(Function<MembershipView, Optional<ChangeResult>> check) {
         return view -> check.apply(view).<Verdict>map(Verdict.End::new).orElse(NEXT);
     }
 
     /** Runs {@code step} to its end if {@code isNeeded} holds when its turn comes. */
-    public static MembershipStep when(Predicate<MembershipView> isNeeded, MembershipStep step) {
+    static MembershipStep when(Predicate<MembershipView> isNeeded, MembershipStep step) {
         return new MembershipStep() {
             private boolean hasBegun;
 
@@ -51,7 +51,7 @@ public final class MembershipSteps {
         return new Verdict.End(new ChangeResult.Refused(reason, view.leader(), explanation));
     }
 
-    public static Verdict.End notLeader(MembershipView view) {
+    static Verdict.End notLeader(MembershipView view) {
         return refused(ChangeRefusal.NOT_LEADER, view,
                 "member " + Long.toHexString(view.member()) + " is not the leader");
     }
@@ -116,12 +116,15 @@ public final class MembershipSteps {
     static final class CaughtUp implements MembershipStep {
         private final long id;
         private final long roundTicksMax;
+        private final String attempt;
         private final long patienceTicks;
         private long lastTick = -1;
         private long roundTick;
         private long roundIndex;
 
-        CaughtUp(long id, long roundTicksMax, long patienceTicks) {
+        /** @param attempt the time and the place, in words */
+        CaughtUp(long id, long roundTicksMax, long patienceTicks, String attempt) {
+            this.attempt = attempt;
             this.id = id;
             this.roundTicksMax = roundTicksMax;
             this.patienceTicks = patienceTicks;
@@ -150,7 +153,7 @@ public final class MembershipSteps {
                     ? WAIT
                     : refused(ChangeRefusal.NOT_CAUGHT_UP, view, "member "
                             + Long.toHexString(id) + " has not reached index " + roundIndex
-                            + " within " + patienceTicks + " ticks; it stays a learner");
+                            + " " + attempt + "; it stays a learner");
         }
 
         private void beginRound(MembershipView view) {

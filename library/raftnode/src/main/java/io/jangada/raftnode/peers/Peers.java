@@ -1,7 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.peers;
 
+import io.jangada.network.HostPort;
 import io.jangada.network.Network;
+import io.jangada.network.PeerAddress;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
@@ -16,11 +18,15 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +77,8 @@ public final class Peers {
     private final AddressBook book;
     private final Clock clock;
     private final Map<Long, Peer> table = new ConcurrentHashMap<>();
+    /** The peers with a new connection. The network's threads add them, and the node loop takes them. */
+    private final NavigableSet<Long> connected = new ConcurrentSkipListSet<>();
     private final Set<Long> left = new TreeSet<>();
     /** The peers that the network refuses, with their last addresses. */
     private final Map<Long, Member> refused = new TreeMap<>();
@@ -184,6 +192,33 @@ public final class Peers {
         return new TreeSet<>(view.all());
     }
 
+    /** Records a new connection to {@code peer}. Takes no lock. */
+    public void connected(long peer) {
+        connected.add(peer);
+    }
+
+    /** Lets the book find out which addresses work. Node loop, several times a second. */
+    public synchronized void checkAddresses() {
+        for (Long id = connected.pollFirst(); id != null; id = connected.pollFirst()) {
+            book.connected(id);
+        }
+        book.search();
+    }
+
+    public synchronized AddressBook.Known addresses(long id) {
+        return book.known(id);
+    }
+
+    /** See {@link Network#locate}. */
+    public CompletableFuture<Optional<HostPort>> locate(PeerAddress member) {
+        return network.locate(member);
+    }
+
+    /** Records that the member has just answered at {@code address}. */
+    public synchronized void answered(long id, HostPort address) {
+        book.answered(id, address);
+    }
+
     /** Lets a second pass. Node loop. */
     public synchronized void tick() {
         table.forEach((id, peer) -> {
@@ -265,6 +300,7 @@ public final class Peers {
     public synchronized void becomeShared() {
         if (!isShared) {
             isShared = true;
+            book.becomeShared();
             publish(); // First: a peer may refuse the new connection, and only a shared host doubts that.
             List.copyOf(refused.keySet()).forEach(this::connect);
             publish();

@@ -103,7 +103,7 @@ public final class Questions {
         isCheckScheduled.set(false);
         long now = clock.nanos();
         open.forEach((number, asked) -> {
-            if (now - asked.deadlineNanos() >= 0) {
+            if (now - asked.deadlineNanos() >= 0 || asked.future().isDone()) {
                 end(number, new AskResult.Unknown());
             }
         });

@@ -35,8 +35,7 @@ public final class MemberAddresses {
     public static Bytes encode(Collection<Member> members, Bytes attachment) {
         FieldWriter out = new FieldWriter()
                 .int32(attachment.isEmpty() ? MAGIC : MAGIC_WITH_ATTACHMENT);
-        out.list(members, member -> out.int64(member.id()).list(member.addresses(),
-                address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port())));
+        out.list(members, member -> writeAddresses(out.int64(member.id()), member.addresses()));
         return out.bytes(attachment).toBytes();
     }
 
@@ -80,7 +79,15 @@ public final class MemberAddresses {
     }
 
     private static Member readMember(FieldReader in) {
-        return new Member(in.int64(),
-                in.list(COUNT_MAX, () -> new HostPort(in.sizedBytes().toUtf8(), in.int32())));
+        return new Member(in.int64(), readAddresses(in));
+    }
+
+    static void writeAddresses(FieldWriter out, List<HostPort> addresses) {
+        out.list(addresses,
+                address -> out.sizedBytes(Bytes.utf8(address.host())).int32(address.port()));
+    }
+
+    static List<HostPort> readAddresses(FieldReader in) {
+        return in.list(COUNT_MAX, () -> new HostPort(in.sizedBytes().toUtf8(), in.int32()));
     }
 }

@@ -62,7 +62,9 @@ public sealed interface PeerMessage {
                         in -> new LogEndWanted(in.int64(), in.int64())),
                 new Kind<>(22, V4, Superseded.class, Superseded::read),
                 new Kind<>(23, V5, LineageKnown.class,
-                        in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in)))));
+                        in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in))),
+                new Kind<>(24, V5, ChangeWanted.class,
+                        in -> new ChangeWanted(in.int64(), in.int64(), VoterChange.read(in)))));
 
         private Tags() {}
     }
@@ -92,11 +94,12 @@ public sealed interface PeerMessage {
      * @param keepsUp whether none of the sender's state machines lags; false before version 3
      * @param isLazy whether the sender is lazy in all its groups; false before version 3
      * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
-     * @param stalls the sender's parts that make no progress; since version 4, and left out if there are none
+     * @param stalls the sender's parts that make no progress; since version 4
+     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
             GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp, boolean isLazy,
-            boolean knowsManyGroups, Stalls stalls) implements PeerMessage {
+            boolean knowsManyGroups, Stalls stalls, boolean takesChanges) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;
@@ -121,7 +124,10 @@ public sealed interface PeerMessage {
             out.flag(keepsUp);
             out.flag(isLazy);
             out.flag(knowsManyGroups);
-            if (stalls.any()) {
+            if (takesChanges) {
+                stalls.writeAll(out);
+                out.flag(true);
+            } else if (stalls.any()) {
                 stalls.write(out);
             }
         }
@@ -144,7 +150,7 @@ public sealed interface PeerMessage {
             Stalls stalls = in.hasMore() ? Stalls.read(in) : Stalls.NONE;
             return new Introduction(new Report(run, follows, known, asks, durable, losses),
                     addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
-                    knowsManyGroups, stalls);
+                    knowsManyGroups, stalls, in.hasMore() && in.flag());
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {
@@ -429,6 +435,14 @@ public sealed interface PeerMessage {
         @Override
         public void write(FieldWriter out) {
             out.int64(number).int64(group);
+        }
+    }
+
+    /** Asks the leader to make a change. The receiver never forwards it. The {@link Answer} has a {@link ChangeAnswer}. */
+    record ChangeWanted(long number, long group, VoterChange change) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            change.write(out.int64(number).int64(group));
         }
     }
 

@@ -37,6 +37,11 @@ public record Stalls(boolean disk, boolean apply, GroupSet groups) {
         }
     }
 
+    /** Leaves nothing out, so that another field can follow. */
+    void writeAll(FieldWriter out) {
+        groups.write(out.flag(disk).flag(apply));
+    }
+
     static Stalls read(FieldReader in) {
         return new Stalls(in.flag(), in.flag(), in.hasMore() ? GroupSet.read(in) : GroupSet.NONE);
     }

@@ -21,6 +21,7 @@ import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,9 @@ class PeerMessageTest {
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
-            new Stalls(true, false, GroupSet.of(Set.of(7L)))),
+            new Stalls(true, false, GroupSet.of(Set.of(7L))), true),
+            new PeerMessage.ChangeWanted(-5, 7,
+                    new VoterChange(VoterChange.Verb.MOVE, 3, 4, ADDRESSES, Duration.ofSeconds(9))),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
@@ -142,6 +145,14 @@ class PeerMessageTest {
     }
 
     @Test
+    void takesChangesFollowsStallsThatAreWrittenInFull() {
+        assertEncoding(
+                new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true,
+                        true, Stalls.NONE, true),
+                introductionWith(Stalls.NONE).encode().concat(hex("0000" + "0000000000" + "01")));
+    }
+
+    @Test
     void tooManyStalledGroupsCountAsAll() {
         assertThat(stallsOf(Stalls.GROUPS_MAX).holdsUp(5_000)).isFalse();
         assertThat(stallsOf(Stalls.GROUPS_MAX + 1).groups()).isEqualTo(GroupSet.ANY);
@@ -153,7 +164,7 @@ class PeerMessageTest {
 
     private static Introduction introductionWith(Stalls stalls) {
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true,
-                true, stalls);
+                true, stalls, false);
     }
 
     @Test
@@ -162,7 +173,7 @@ class PeerMessageTest {
                 .contains(introduction(false, false));
         assertThat(PeerMessage.decode(sample(V1, "introduction"))).contains(
                 new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false,
-                        false, Stalls.NONE));
+                        false, Stalls.NONE, false));
     }
 
     @Test
@@ -336,7 +347,7 @@ class PeerMessageTest {
         Skips skips = new Skips(Map.of(1L, Set.of(new EntryId(2, 1), new EntryId(1, 9))),
                 Set.of(7L));
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.of(Set.of(4L)), 1234, skips, keepsUp,
-                isLazy, isLazy, Stalls.NONE);
+                isLazy, isLazy, Stalls.NONE, false);
     }
 
     /** An introduction with every field filled for so many groups. */
@@ -350,7 +361,7 @@ class PeerMessageTest {
                         byGroup(groups, new Report.Loss(1, true))),
                 List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
                 new Skips(skipped, skipped.keySet()), true, true, true,
-                stallsOf(Stalls.GROUPS_MAX));
+                stallsOf(Stalls.GROUPS_MAX), true);
     }
 
     private static Report report(GroupSet asks, Map<Long, EntryId> durable,

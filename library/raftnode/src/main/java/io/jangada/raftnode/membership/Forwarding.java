@@ -1,0 +1,124 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.membership;
+
+import io.jangada.network.Network;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.Questions;
+import io.jangada.raftnode.protocol.internal.ChangeAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.VoterChange;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.MembershipStep;
+import io.jangada.raftnode.state.MembershipView;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first step of a call that needs the leader. A follower sends the whole call there, once, and ends with the leader's result. If it
+ * cannot send the call, the following steps run here and refuse it. Once the call is sent, only the leader can refuse it. Belongs to the
+ * node loop.
+ */
+final class Forwarding implements MembershipStep {
+    /** The time for the leader's other steps, beside the catch-up. */
+    private static final int PROPOSAL_TIMEOUTS = 5;
+    /** Keeps deadlines from overflowing. */
+    private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
+
+    private final VoterChange change;
+    private final Group group;
+    private final Inbox inbox;
+    private final Peers peers;
+    private final Questions questions;
+    private @Nullable CompletableFuture<AskResult> asked;
+    private long leader;
+    private long term;
+    private long lastTick = Long.MAX_VALUE;
+
+    Forwarding(VoterChange change, Group group, Inbox inbox, Peers peers, Questions questions) {
+        this.change = change;
+        this.group = group;
+        this.inbox = inbox;
+        this.peers = peers;
+        this.questions = questions;
+    }
+
+    @Override
+    public Verdict advance(MembershipView view) {
+        if (asked == null) {
+            if (!canSend(view)) {
+                return MembershipSteps.NEXT;
+            }
+            asked = send(view);
+        }
+        return switch (asked.getNow(null)) {
+            case null -> await(view, asked);
+            case AskResult.Refused() -> MembershipSteps.NEXT;
+            case AskResult.Unknown() -> unknown(view);
+            case AskResult.Answered(Bytes body) -> answered(view, ChangeAnswer.decode(body));
+        };
+    }
+
+    private boolean canSend(MembershipView view) {
+        PeerMessage.Introduction leaders = peers.introduction(view.leader());
+        return !view.leads() && !view.isRemoved() && leaders != null && leaders.takesChanges()
+                && message(0).encode().size() <= Network.NOTE_BYTES_MAX;
+    }
+
+    private CompletableFuture<AskResult> send(MembershipView view) {
+        leader = view.leader();
+        term = group.status().term();
+        Duration patience = group.config().proposalTimeout().multipliedBy(PROPOSAL_TIMEOUTS)
+                .plusNanos(Math.clamp(change.within().toNanos(), 0, FOREVER_NANOS));
+        CompletableFuture<AskResult> answer = questions.ask(leader, this::message, patience);
+        var unusedEnd = answer.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+        return answer;
+    }
+
+    private PeerMessage message(long number) {
+        return new PeerMessage.ChangeWanted(number, group.id(), change);
+    }
+
+    private Verdict await(MembershipView view, CompletableFuture<AskResult> answer) {
+        // The application may stop a removed member before the answer arrives. The removal is the last step of each call.
+        if (change.leaving() == view.member() && view.isRemoved()
+                && (change.joining() == 0 || view.config().isVoter(change.joining()))) {
+            answer.complete(new AskResult.Unknown());
+            return new Verdict.End(new ChangeResult.Done(view.config().toConfState()));
+        }
+        if (view.leader() == leader && group.status().term() == term) {
+            lastTick = Long.MAX_VALUE;
+        } else if (hasWaited(view)) { // Not at once: a leader that leaves hands over, and then finishes the call.
+            answer.complete(new AskResult.Unknown());
+            return unknown(view);
+        }
+        return MembershipSteps.WAIT;
+    }
+
+    /* The caller should see its change on this member. A member that has left may never get the last entry. */
+    private Verdict answered(MembershipView view, ChangeAnswer answer) {
+        if (answer.result() instanceof ChangeResult.Unknown) {
+            return unknown(view);
+        }
+        boolean lags = group.status().membership().index() < answer.index()
+                && change.leaving() != view.member();
+        return lags && !hasWaited(view) ? MembershipSteps.WAIT : new Verdict.End(answer.result());
+    }
+
+    /** Whether a proposal timeout has passed since the first call. */
+    private boolean hasWaited(MembershipView view) {
+        lastTick = Math.min(lastTick,
+                view.nowTick() + group.ticksIn(group.config().proposalTimeout().toNanos()));
+        return view.nowTick() >= lastTick;
+    }
+
+    private static Verdict unknown(MembershipView view) {
+        return new Verdict.End(new ChangeResult.Unknown(UnknownCause.TIMED_OUT, view.leader()));
+    }
+}
