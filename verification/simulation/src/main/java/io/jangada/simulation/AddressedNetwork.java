@@ -13,7 +13,9 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -23,6 +25,7 @@ final class AddressedNetwork implements Network {
     private final LoopbackHub hub;
     private final long member;
     private final Network network;
+    private final Executor executor;
     private final LongFunction<HostPort> realAddress;
     private final Map<Long, List<HostPort>> addresses = new TreeMap<>();
 
@@ -30,6 +33,7 @@ final class AddressedNetwork implements Network {
             LongFunction<HostPort> realAddress) {
         this.hub = hub;
         this.member = member;
+        this.executor = executor;
         this.realAddress = realAddress;
         network = hub.join(member, executor);
     }
@@ -93,6 +97,14 @@ final class AddressedNetwork implements Network {
     @Override
     public void forgetPeer(long peer) {
         addresses.remove(peer);
+    }
+
+    @Override
+    public CompletableFuture<Optional<HostPort>> locate(PeerAddress peer) {
+        return CompletableFuture.supplyAsync(
+                () -> Optional.of(realAddress.apply(peer.id())).filter(peer.addresses()::contains)
+                        .filter(ignored -> peer.id() == member || network.isConnected(peer.id())),
+                executor);
     }
 
     @Override

@@ -89,8 +89,9 @@ final class OperatedCluster {
         return hosts.get((int) id - 1);
     }
 
-    List<Member> members(Collection<Long> ids) {
-        return ids.stream().map(id -> host(id).member()).toList();
+    /** The members {@code ids}, for a configuration of {@code group}. */
+    List<Member> members(OperatedGroup group, Collection<Long> ids) {
+        return ids.stream().map(id -> group.mistyped.getOrDefault(id, host(id).member())).toList();
     }
 
     List<OperatedGroup> groups() {

@@ -3,11 +3,13 @@ package io.jangada.simulation;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -31,6 +33,8 @@ final class OperatedGroup {
     final Set<Long> stopped = new TreeSet<>();
     @Nullable
     Change change;
+    /** By member, what the configurations of this group have in place of its address. */
+    final Map<Long, Member> mistyped = new TreeMap<>();
 
     private AppliedMembership membership;
     private long acknowledgedCount;

@@ -96,6 +96,11 @@ final class OperatedHost {
                         .filter(node -> !node.status().stopped());
     }
 
+    /** For a host that runs. */
+    boolean reaches(OperatedHost other) {
+        return other == this || requireNonNull(process).host().network().isConnected(other.id);
+    }
+
     /** Begins a fault of a host that runs. {@code DOWN} is a crash of the machine. */
     void suffer(State fault) {
         Running running = requireNonNull(process);
@@ -188,7 +193,8 @@ final class OperatedHost {
                 : GroupStart.JOIN;
         GroupConfig config = GroupConfig
                 .builder(group.number, how,
-                        cluster.members(how == GroupStart.NEW ? group.founders : group.hosts))
+                        cluster.members(group,
+                                how == GroupStart.NEW ? group.founders : group.hosts))
                 .limits(GroupLimits.DEFAULT.withProposalBytesMax(COMMAND_BYTES_MAX)).build();
         if (kept.put(group.number, group) == null) {
             if (founds) {

@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.RaftNode;
@@ -40,6 +41,7 @@ final class Operator {
     private final Chance chance;
     private final OperatedCluster cluster;
     private final OperatorChecks checks;
+    private final OperatorTypos typos;
     /** The first fixed group, like an application's directory of its groups. */
     private final OperatedGroup directory;
 
@@ -49,6 +51,7 @@ final class Operator {
         checks = new OperatorChecks(cluster);
         directory = new OperatedGroup(1, 0, cluster.hosts().stream().map(host -> host.id).toList(),
                 Map.of());
+        typos = new OperatorTypos(cluster, chance, directory);
     }
 
     static boolean takesPart(Scenario scenario) {
@@ -61,7 +64,8 @@ final class Operator {
     void run(Duration span) {
         List<Step> steps = List.of(this::harm, this::harm, this::repair, this::stopOrStart,
                 this::changeMembers, this::changeMembers, this::changeMembers, this::create,
-                this::close, this::moveToNewAddresses, this::replaceDisk, this::read, this::burst);
+                this::close, this::moveToNewAddresses, this::replaceDisk, this::read, this::burst,
+                this::mistype);
         try {
             cluster.add(directory);
             cluster.add(new OperatedGroup(FIXED_COUNT, 0, directory.founders, Map.of()));
@@ -168,9 +172,9 @@ final class Operator {
         }
         return group.voters().size() < VOTER_COUNT
                 ? new OperatedGroup.Change("the addition of " + to.id,
-                        members -> members.addVoter(to.member(), CATCH_UP), 0)
+                        members -> members.addVoter(typos.maybeWrong(to), CATCH_UP), 0)
                 : new OperatedGroup.Change("the move from " + voter + " to " + to.id,
-                        members -> members.move(voter, to.member(), CATCH_UP), voter);
+                        members -> members.move(voter, typos.maybeWrong(to), CATCH_UP), voter);
     }
 
     private void continueChange(OperatedGroup group) {
@@ -183,20 +187,32 @@ final class Operator {
         RaftStatus before = leader.get().status();
         boolean mustKeepMajority = checks.hasMajority(group)
                 && before.applied() == before.last().index() && !before.confState().isJoint();
-        ChangeResult result = cluster.result(change.call().apply(leader.get().membership()),
+        RaftNode<Long> caller = chance.once(2)
+                ? leader.get()
+                : chance.oneOf(cluster.hosts().stream().flatMap(host -> host.node(group).stream())
+                        .toList());
+        ChangeResult result = cluster.result(change.call().apply(caller.membership()),
                 change.name());
-        cluster.tell(group + ", " + change.name() + ": " + result);
+        cluster.tell(group + ", " + change.name() + " on host " + caller.status().memberId() + ": "
+                + result);
         if (mustKeepMajority) {
             checks.keepsMajority(group, change.name());
         }
         // An earlier call with an unknown result may have made the change.
         boolean wasMade = result instanceof ChangeResult.Refused refused
-                && !refused.reason().mayRetry() && group.membership().lacks(change.leaving());
+                && !refused.reason().mayRetry() && (change.leaving() == 0
+                        ? refused.reason() == ChangeRefusal.ALREADY_THERE
+                        : group.membership().lacks(change.leaving()));
         if (result instanceof ChangeResult.Done || wasMade) {
             group.hosts.remove(change.leaving());
             group.uncreated.remove(change.leaving());
             group.change = null;
         }
+    }
+
+    private void mistype() throws IOException {
+        typos.mistype(anyGroup(), sound());
+        checks.serves(directory, SMALL);
     }
 
     /** One host or all sound ones restart at new addresses. A single host tells its new one by an update. */
