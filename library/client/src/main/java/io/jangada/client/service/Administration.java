@@ -151,7 +151,7 @@ final class Administration {
                                 + ": check its address, start the group there with GroupStart.JOIN and repeat the call, or remove it");
             case ChangeResult.Refused refused ->
                 new Outcome.Failed(refused.reason().mayRetry() ? Failure.REFUSED : Failure.INVALID,
-                        describe(refused.reason()) + ": "
+                        refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": "
                                 + refused.explanation());
             case ChangeResult.Unknown unknown ->
                 new Outcome.Failed(Failure.UNKNOWN, "the change has no result: " + unknown.cause());
@@ -191,12 +191,6 @@ final class Administration {
         return node.export(directory.get().resolve(name))
                 .whenComplete((ignored, failure) -> openExports.remove(name))
                 .thenApply(export -> done(AdminAnswers.encode(export)));
-    }
-
-    private static String describe(ChangeRefusal reason) {
-        return reason == ChangeRefusal.UNKNOWN_MEMBER
-                ? "unknown member or address"
-                : reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private static String describe(Throwable failure) {
