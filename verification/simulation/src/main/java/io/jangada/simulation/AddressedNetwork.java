@@ -26,11 +26,13 @@ final class AddressedNetwork implements Network {
     private final long member;
     private final Network network;
     private final Executor executor;
+    private final boolean locates;
     private final LongFunction<HostPort> realAddress;
     private final Map<Long, List<HostPort>> addresses = new TreeMap<>();
 
     AddressedNetwork(LoopbackHub hub, long member, Executor executor,
-            LongFunction<HostPort> realAddress) {
+            boolean locates, LongFunction<HostPort> realAddress) {
+        this.locates = locates;
         this.hub = hub;
         this.member = member;
         this.executor = executor;
@@ -101,6 +103,9 @@ final class AddressedNetwork implements Network {
 
     @Override
     public CompletableFuture<Optional<HostPort>> locate(PeerAddress peer) {
+        if (!locates) {
+            return Network.super.locate(peer);
+        }
         return CompletableFuture.supplyAsync(
                 () -> Optional.of(realAddress.apply(peer.id())).filter(peer.addresses()::contains)
                         .filter(ignored -> peer.id() == member || network.isConnected(peer.id())),

@@ -33,6 +33,8 @@ final class OperatedCluster {
     private static final Duration STALL_KNOWN = Duration.ofSeconds(4);
 
     final VirtualEventLoops time;
+    /** False stands for the server's network, or an application's own. Nothing then protects against a wrong address. */
+    final boolean locates;
     final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> carry(parcel, deliver));
     private final Trace trace;
     private final Chance chance;
@@ -51,6 +53,7 @@ final class OperatedCluster {
                     : new IllegalStateException(thrown);
         });
         balances = chance.once(2);
+        locates = !Chance.of(seed, "locate").once(3);
         hosts = LongStream.rangeClosed(1, HOST_COUNT).mapToObj(id -> new OperatedHost(id, this))
                 .toList();
     }
@@ -67,7 +70,7 @@ final class OperatedCluster {
     RaftHostBuilder builder(long id) {
         return RaftHost.builder(CLUSTER_ID, id, SimulatedMember.DIRECTORY)
                 .random(chance.generator()).balanceLeaders(balances)
-                .network(new AddressedNetwork(hub, id, wires,
+                .network(new AddressedNetwork(hub, id, wires, locates,
                         peer -> host(peer).member().addresses().getFirst()));
     }
 

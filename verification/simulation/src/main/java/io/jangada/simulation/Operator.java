@@ -211,8 +211,10 @@ final class Operator {
     }
 
     private void mistype() throws IOException {
-        typos.mistype(anyGroup(), sound());
-        checks.serves(directory, SMALL);
+        if (cluster.locates) {
+            typos.mistype(anyGroup(), sound());
+            checks.serves(directory, SMALL);
+        }
     }
 
     /** One host or all sound ones restart at new addresses. A single host tells its new one by an update. */

@@ -23,7 +23,7 @@ record OperatorTypos(OperatedCluster cluster, Chance chance, OperatedGroup bysta
 
     /** The argument for a call that the operator repeats until it is done. */
     Member maybeWrong(OperatedHost host) {
-        return chance.once(4) ? wrong(host) : host.member();
+        return cluster.locates && chance.once(4) ? wrong(host) : host.member();
     }
 
     /** The address of another host, or of none. */

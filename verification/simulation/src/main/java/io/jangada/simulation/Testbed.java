@@ -45,7 +45,8 @@ final class Testbed {
     }
 
     Network network(long id) {
-        return new AddressedNetwork(hub, id, wires, peer -> member(peer).addresses().getFirst());
+        return new AddressedNetwork(hub, id, wires, true,
+                peer -> member(peer).addresses().getFirst());
     }
 
     RaftHostBuilder builder(long id, Network network) {
