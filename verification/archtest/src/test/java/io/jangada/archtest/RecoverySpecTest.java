@@ -117,6 +117,23 @@ class RecoverySpecTest {
                 .contains("Invariant " + claim + " is violated");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"NextFounders = {a,b,c}", "NextFounders = {a}"})
+    void joinsAndRepeatedCreationsKeepOneHistory(String constants) throws Exception {
+        assertThat(check("Founding", with(model("Founding.cfg"), constants))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', value = {"record; {a,b,c}", "ask; {a,b,c}", "return; {a,b,c}",
+        "unused; {a,b,c}", "same; {a}", "proof; {a,b,c}"})
+    void foundingNeedsEachGuard(String guard, String nextFounders) throws Exception {
+        String model = with(model("Founding.cfg"), "NextFounders = " + nextFounders);
+
+        assertThat(check("Founding", without(model, guard)))
+                .contains("Invariant OneHistoryAGeneration is violated");
+    }
+
     /** The first model has rivals, and the second one elections and moves. */
     @ParameterizedTest
     @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1"})
