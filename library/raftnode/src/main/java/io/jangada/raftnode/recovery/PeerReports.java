@@ -130,10 +130,16 @@ final class PeerReports {
             if (now.votes()) {
                 dropLaterGenerations(group, now.durable());
             }
-            if (!now.asks() && !now.durable().equals(settled.put(group, now.durable()))) {
+            if (!now.asks() && !mayBeMistaken(now.durable())
+                    && !now.durable().equals(settled.put(group, now.durable()))) {
                 isSaved = false;
             }
         }
+    }
+
+    /* The peer has promised nothing in that generation, and may return to an earlier one. A saved term would then look like a loss. */
+    private static boolean mayBeMistaken(EntryId log) {
+        return Generations.of(log.term()) > 0 && !Generations.hasCampaigned(log.term());
     }
 
     /* The peer had begun a later generation by mistake, and has returned. That term would hide all its real promises. */
