@@ -6,6 +6,9 @@ package io.jangada.raftnode;
  * with empty directories, although the group already exists without this member. If the member went
  * on, there would be two groups with one number. To let the member join, {@linkplain RaftHost#destroy destroy}
  * the group here, start it with {@link GroupStart#JOIN} and an empty state, and let the group's leader add the member.
+ *
+ * <p>A founder also stops for this reason if the other founders run another generation of the group. That happens if you have
+ * destroyed the group on some hosts only, and have started it there with {@code NEW} again.
  */
 public final class AlreadyBegunException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -16,5 +19,10 @@ public final class AlreadyBegunException extends IllegalStateException {
                 + Long.toHexString(member) + ", as member " + Long.toHexString(peer)
                 + " reports: destroy this group on this host, start it with "
                 + "GroupStart.JOIN and an empty state, and let the group's leader add the member");
+    }
+
+    /** An exception whose {@code message} names the cause and the remedy. */
+    public AlreadyBegunException(String message) {
+        super(message);
     }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param group the number of the group on its host; the same on all members
  * @param start what to do if the disk has no data of the group
- * @param members the initial members, or the members to ask when this one joins; each appears
+ * @param members the initial members; a member that joins may name only itself. Each appears
  *     once, and this member must be among them
  * @param tick the unit of time; the heartbeat interval is {@code heartbeatTicks} times this
  * @param electionTimeoutTicks the least number of ticks without a leader before a member

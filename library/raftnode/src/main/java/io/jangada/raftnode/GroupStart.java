@@ -11,6 +11,9 @@ public enum GroupStart {
      * same list of members.
      */
     NEW,
-    /** The member waits until the members of an existing group add it and send it their state. */
+    /**
+     * The member waits until the members of an existing group add it and send it their state. Its list of members may have only itself.
+     * The host stores that the member joins, so a later start with {@link #NEW} joins too. {@link RaftHost#destroy} cancels the join.
+     */
     JOIN
 }

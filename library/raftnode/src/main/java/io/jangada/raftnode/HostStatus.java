@@ -38,7 +38,7 @@ public final class HostStatus {
             leaders += leader == node.group().memberId() ? 1 : 0;
             leaderless += leader == 0 ? 1 : 0;
             awake += status.isAsleep() ? 0 : 1;
-            abstaining += status.votes() ? 0 : 1;
+            abstaining += status.votes() || node.recovery().votingRight().hasNobodyToAsk() ? 0 : 1;
         }
         this.groups = groups;
         this.leaders = leaders;
@@ -70,7 +70,7 @@ public final class HostStatus {
         return awake;
     }
 
-    /** The running groups in which this member {@linkplain RaftStatus#votes may not vote} yet. */
+    /** The running groups in which this member {@linkplain RaftStatus#votes may not vote} yet, unless it joins and knows no peer. */
     public int abstaining() {
         return abstaining;
     }

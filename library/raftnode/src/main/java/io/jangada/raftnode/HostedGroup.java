@@ -29,7 +29,7 @@ public final class HostedGroup {
 
     /**
      * This member and the others that it knows, with their addresses, in the order of their IDs. The list may lack the latest changes. It
-     * serves to find the peers; {@link RaftStatus#confState} has the membership.
+     * serves to find the peers; {@link RaftStatus#confState} has the membership. A member that is still joining may know only itself.
      */
     public List<Member> members() {
         return members;
@@ -40,7 +40,7 @@ public final class HostedGroup {
         return isRunning;
     }
 
-    /** A builder for the configuration that starts this group again. The host stores no options, so set yours again. */
+    /** A builder for the configuration that starts this group again, and never founds it. The host stores no options, so set yours again. */
     public GroupConfig.Builder config() {
         return GroupConfig.builder(group, GroupStart.JOIN, members);
     }

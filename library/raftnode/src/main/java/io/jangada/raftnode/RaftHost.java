@@ -133,8 +133,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The groups that run here or have a log here, in the order of their numbers. A member that joins has a log once its first snapshot has
-     * arrived. A group whose damaged log an earlier release has dropped is listed too. Blocks while it reads the disk.
+     * The groups that run here, have a log here, or that this member is still joining, in the order of their numbers.
+     * A group whose damaged log an earlier release has dropped is listed too. Blocks while it reads the disk.
      *
      * @throws java.io.UncheckedIOException if the disk fails
      * @throws IllegalStateException if the host is closed
@@ -218,6 +218,9 @@ public final class RaftHost implements AutoCloseable {
      * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.
      * That also undoes a start with {@code NEW} that only this member has made. After a {@linkplain #recover recovery}, {@code NEW} joins too,
      * and only {@link #create(GroupConfig, int)} begins the next generation.
+     *
+     * <p>If the member has seen no election, {@code NEW} with the same founders repeats the creation instead. If it has only waited to
+     * join, this call cancels the join. If the other founders run another generation, the group stops with an {@link AlreadyBegunException}.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed

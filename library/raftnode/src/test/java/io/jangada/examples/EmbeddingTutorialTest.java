@@ -210,7 +210,7 @@ class EmbeddingTutorialTest {
                         answered -> assertThat(answered.value()).isEqualTo(3)));
 
         runsOnVirtualThreadsAndEventLoops(node);
-        membersComeAndGo(members, nodes);
+        membersComeAndGo(nodes);
         assertThat(counted.applied.sum()).isGreaterThanOrEqualTo(100);
         assertThat(counted.forces.sum()).isPositive();
     }
@@ -236,13 +236,11 @@ class EmbeddingTutorialTest {
         }
     }
 
-    private void membersComeAndGo(List<Member> members, List<RaftNode<Integer>> nodes)
+    private void membersComeAndGo(List<RaftNode<Integer>> nodes)
             throws Exception {
         RaftHost fourth = open(4);
         Member member = new Member(4, fourth.boundAddresses());
-        List<Member> known = new ArrayList<>(members);
-        known.add(member);
-        nodes.add(fourth.start(GroupConfig.builder(1, GroupStart.JOIN, known).build(),
+        nodes.add(fourth.start(GroupConfig.builder(1, GroupStart.JOIN, List.of(member)).build(),
                 new MemoryStateMachine<>(new Stock())));
 
         RaftNode<Integer> leader = nodes.stream().filter(node -> node.status().isLeader())

@@ -236,14 +236,10 @@ class LossScopeTest {
     }
 
     @Test
-    void adviceForASoleFounderWithoutDataLeadsBackToItsGroup() throws IOException {
+    void soleFounderWithoutDataJoinsItsGroupAgain() throws IOException {
         beginAloneAndGrow();
         hosts.destroy(2, 1);
-        assertThatIOException()
-                .isThrownBy(() -> hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1)))
-                .withMessageContaining("name them in its GroupConfig");
-
-        hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1, 2, 3));
+        hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1));
 
         hosts.awaitLines(1, 2, "kept");
     }

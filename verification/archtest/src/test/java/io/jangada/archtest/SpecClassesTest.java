@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The models in docs/spec lead to the code: the line above each action names its class, or "none" for the environment. */
 class SpecClassesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"Recovery", "LossScope", "RecoveryInPlace"})
+    @ValueSource(strings = {"Recovery", "LossScope", "Founding", "RecoveryInPlace"})
     void eachActionNamesAClassOfTheLibrary(String name) throws IOException {
         String spec = Files.readString(Checkout.ROOT.resolve("docs/spec/" + name + ".tla"));
         List<String> files = Checkout.files(Checkout.ROOT.resolve("library")).stream()

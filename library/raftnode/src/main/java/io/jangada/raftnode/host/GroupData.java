@@ -14,6 +14,7 @@ import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.gossip.ValidGenerations;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
@@ -33,14 +34,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the beginning and the end of a group's data. Each takes effect with one batch of the log. The group does not run meanwhile, and
- * the caller holds its {@linkplain GroupLocks lock}. All methods but {@link #stored} block. Thread-safe: immutable.
+ * the caller holds its {@linkplain GroupLocks lock}. The methods that write block. Thread-safe: immutable.
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
-        ValidGenerations generations, BooleanSupplier closing) {
+        LossScope lossScope, ValidGenerations generations, BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);
+    }
+
+    /** Whether the member waits for its first snapshot: it has a term, but neither a log nor a tombstone. */
+    static boolean isJoining(StoredGroup stored) {
+        return !stored.hardState().isEmpty() && stored.lastIndex() == 0
+                && Tombstone.of(stored) == Tombstone.NONE;
+    }
+
+    /** Whether the log has nothing of the group, or only a cancelled join. */
+    static boolean isBlank(StoredGroup stored) {
+        return stored.hardState().isEmpty() || (Tombstone.of(stored) == Tombstone.DESTROYED
+                && stored.hardState().equals(FirstTerm.CANCELLED_JOIN));
     }
 
     Remains remains() {
@@ -85,23 +98,42 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         if (!remains().isDropped(stored(group))) {
             snapshots.deleteAll(group); // Left by an interrupted creation.
         }
-        replaceLog(group, Tombstone.NONE);
+        HardState last = promised(stored(group));
+        replaceLog(group, Tombstone.NONE,
+                Generations.hasCampaigned(last.term()) ? last : FirstTerm.returning(last.term()));
     }
 
     void discard(long group) throws IOException {
         Tombstone before = Tombstone.of(stored(group));
         members.discarded(group);
-        replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before);
+        replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before,
+                promised(stored(group)));
         remains().delete(group);
     }
 
     void destroy(long group) throws IOException {
-        replaceLog(group, Tombstone.DESTROYING);
+        HardState last = leftByDestruction(stored(group));
+        replaceLog(group, Tombstone.DESTROYING, last);
         remains().delete(group);
         sessionUse.apply(group).delete();
         members.destroyed(group);
         ledger.forget(group);
-        replaceLog(group, Tombstone.DESTROYED);
+        replaceLog(group, Tombstone.DESTROYED, last);
+    }
+
+    /* A member that has seen no campaign has promised nothing, unless it has lost data. */
+    private HardState leftByDestruction(StoredGroup stored) {
+        HardState last = promised(stored);
+        if (Generations.hasCampaigned(Math.max(last.term(), stored.hardState().term()))
+                || lossScope.hasOwnLoss(stored.group())) {
+            return last;
+        }
+        if (isJoining(stored) && last.term() == Generations.BOOTSTRAP.term()) {
+            return FirstTerm.CANCELLED_JOIN;
+        }
+        return Generations.isEmptyStart(new EntryId(last.term(), stored.lastIndex()))
+                ? FirstTerm.rolledBack(last.term(), stored.mark().confState().voters())
+                : last;
     }
 
     /** Completes a destruction that a crash or a failure has interrupted. */
@@ -112,8 +144,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     /* The term and the vote stay. A member without a term has promised nothing, and needs no tombstone. */
-    private void replaceLog(long group, Tombstone tombstone) throws IOException {
-        HardState last = promised(stored(group));
+    private void replaceLog(long group, Tombstone tombstone, HardState last) throws IOException {
         if (!last.isEmpty()) {
             writeNow(group, true, tombstone.mark(), new HardState(last.term(), last.vote(), 0));
             release(group); // Deletes the segments that only this group needed.

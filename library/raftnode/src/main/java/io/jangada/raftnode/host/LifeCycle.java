@@ -13,8 +13,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
-import io.jangada.raftnode.protocol.internal.OnlyVoter;
-import io.jangada.raftnode.recovery.LossScope;
+import io.jangada.raftnode.recovery.FounderCheck;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -96,7 +95,7 @@ public final class LifeCycle {
         data.checkOpen();
         return host.writer.stored().stream()
                 .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group())
-                        || isDropped(stored))
+                        || GroupData.isJoining(stored) || isDropped(stored))
                 .map(this::describe).toList();
     }
 
@@ -114,7 +113,7 @@ public final class LifeCycle {
         Set<Long> ids = new TreeSet<>(node == null
                 ? host.storedMembers.read(group, stored.mark().confState())
                 : node.group().members());
-        if (ids.isEmpty()) { // A dropped log named the members, so any known host may be one.
+        if (ids.isEmpty() && !GroupData.isJoining(stored)) { // A dropped log named the members, so any known host may be one.
             ids.addAll(host.peers.book().ids());
         }
         ids.add(host.settings.memberId());
@@ -148,6 +147,11 @@ public final class LifeCycle {
                 return false;
             }
             if (stored.lastIndex() == 0 && data.remains().showRunOf(stored, generation)) {
+                return false;
+            }
+            // A member that joins does not know its generation, so this may be the one. After a recovery, only this call begins another.
+            if (config.start() == GroupStart.NEW && GroupData.isJoining(stored)
+                    && !host.generations.of(group).reaches(stored.hardState().term())) {
                 return false;
             }
             makeRoom(stored);
@@ -189,7 +193,7 @@ public final class LifeCycle {
     }
 
     private static boolean hasReached(StoredGroup stored, int generation) {
-        return !stored.hardState().isEmpty()
+        return !GroupData.isBlank(stored)
                 && Generations.of(stored.hardState().term()) >= generation;
     }
 
@@ -227,6 +231,10 @@ public final class LifeCycle {
             if (!groups.runs(group)) {
                 settle(group);
             }
+            if (GroupData.isJoining(data.stored(group))) {
+                throw new IllegalArgumentException("this host is joining group " + group
+                        + ": stop and destroy it first, or give the export another group number");
+            }
             if (groups.runs(group) || hasReached(data.stored(group), 0)) {
                 throw new IllegalArgumentException(
                         "group " + group + " has begun on this host: call"
@@ -246,16 +254,14 @@ public final class LifeCycle {
                 host.settings.version(), data.stored(group), config.skippedEntries());
         recovery(group).maybeFinish(config, machine);
         saveAddresses(config);
-        boolean mayGoBack = Tombstone.of(data.stored(group)) != Tombstone.NONE
-                && !Generations.hasCampaigned(data.stored(group).hardState().term());
-        prepareLog(config);
+        FounderCheck.Choice choice = new LogStart(host, data, logIsLost).prepare(config);
         if (host.settings.transport().plugged() == null) {
             ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
                     host.bursts);
         }
         RunningNode<R> node = new RunningNode<>(host, config, machine, agreement,
                 (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
-                mayGoBack);
+                choice);
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
@@ -269,47 +275,6 @@ public final class LifeCycle {
     private void saveAddresses(GroupConfig config) {
         if (host.peers.configure(config.group(), config.members())) {
             host.peers.book().save();
-        }
-    }
-
-    /** Replaces a tombstone: a new group becomes the next generation, unless it was recovered. Any other member returns as one that has lost data. */
-    private void prepareLog(GroupConfig config) throws IOException {
-        StoredGroup stored = data.stored(config.group());
-        Tombstone tombstone = Tombstone.of(stored);
-        if (tombstone == Tombstone.DESTROYED && config.start() == GroupStart.NEW
-                && !host.generations.of(config.group()).reaches(stored.hardState().term())) {
-            EntryId first = Generations.emptyStart(Generations.of(stored.hardState().term()) + 1);
-            host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
-            host.lossScope.begin(config.group());
-            data.begin(config, first, null);
-            return;
-        }
-        maybeRecordLoss(config, tombstone != Tombstone.NONE);
-        if (tombstone != Tombstone.NONE) {
-            data.revive(config.group());
-        }
-    }
-
-    /* The loss comes before the log. Otherwise the next start would find the new, empty log and take the group for a new one. */
-    private void maybeRecordLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
-        long group = config.group();
-        StoredGroup stored = data.stored(group);
-        boolean isGone = wasGivenUp
-                || (stored.hardState().isEmpty() && (logIsLost || host.memberFile.has(group)));
-        if (wasGivenUp) {
-            host.memberFile.add(group);
-        } else if (stored.lastIndex() == 0) {
-            host.lossScope.begin(group);
-        }
-        if (isGone && host.memberFile.has(group) && OnlyVoter.isByConfig(config)
-                && !host.storedMembers.hadOthers(group) && !data.remains().isDropped(stored)) {
-            data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
-            throw new IOException("member " + Long.toHexString(host.settings.memberId())
-                    + " has run before, but its log is gone, and group " + group
-                    + " has no other member to repair it. If it runs on other hosts, name them in its"
-                    + " GroupConfig, with GroupStart.JOIN. Otherwise keep the directories, and restore"
-                    + " the group from a backup into new ones"
-                    + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));
         }
     }
 

@@ -187,7 +187,7 @@ public final class OpenHost {
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
-                from::sessionUse, ledger, generations, closing::get);
+                from::sessionUse, ledger, lossScope, generations, closing::get);
         lifeCycle = new LifeCycle(this, data, wal.isNew() && run.number() > 1);
         failedGroups = new FailedGroups(this, data, lifeCycle);
     }

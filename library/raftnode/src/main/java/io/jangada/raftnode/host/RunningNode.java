@@ -39,6 +39,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.recovery.FounderCheck;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.GuardedMachine;
@@ -114,10 +115,10 @@ public final class RunningNode<R> {
     /**
      * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
      *
-     * @param mayGoBack whether this member may join an earlier generation: see {@link Fence}
+     * @param choice the generation that this start has chosen
      */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
-            GroupRecovery.LogWriter marks, boolean mayGoBack) throws IOException {
+            GroupRecovery.LogWriter marks, FounderCheck.Choice choice) throws IOException {
         this.host = host;
         this.machine = machine;
         long id = config.group();
@@ -133,11 +134,12 @@ public final class RunningNode<R> {
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
-                memberId, host.writer, host.memberFile::add, host.bursts).recover(storage,
+                memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
+                host.bursts).recover(storage,
                         sets == null ? GroupRecovery.FileRestore.NONE : sets::recover, agreement);
         AppliedState applied = recovered.applied();
         EntryId end = new EntryId(storage.durable().term(), storage.lastIndex());
-        if (mayGoBack && end.index() == 0) {
+        if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
         }
 
@@ -187,8 +189,8 @@ public final class RunningNode<R> {
                 guarded.isComparable());
         diagnosis = new Diagnosis(recovery, host.peers);
         all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
-                membership, log,
-                snapshots, comparisons, diagnosis, leadership);
+                membership, log, snapshots, comparisons, diagnosis, leadership,
+                new FounderCheck(recovery, host.ledger, choice));
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
         snapshots.firstIndex(storage.firstIndex());

@@ -36,6 +36,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +94,8 @@ public final class GroupRecovery {
                 throws IOException;
     }
 
-    private record Host(long memberId, WalWriter writer, LongConsumer lost, LogLevels levels) {}
+    private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
+            LogLevels levels) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -110,11 +112,17 @@ public final class GroupRecovery {
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
 
-    /** For a group that starts on an open host. {@code lost} records that this member has lost data of a group. */
+    /**
+     * For a group that starts on an open host.
+     *
+     * @param lost records that this member has lost data of a group
+     * @param hadOthers whether a group had other members after its last change
+     */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, long memberId, WalWriter writer, LongConsumer lost, LogLevels levels) {
+            LogWriter marks, long memberId, WalWriter writer, LongConsumer lost,
+            LongPredicate hadOthers, LogLevels levels) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(memberId, writer, lost, levels));
+                new Host(memberId, writer, lost, hadOthers, levels));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -161,6 +169,9 @@ public final class GroupRecovery {
                     + applied.last() + ", but the log ends at index "
                     + lastIndex + ": one of the two is an older copy");
         }
+        if (host != null && hardState.isEmpty()) {
+            recordJoin();
+        }
         if (agreement != null) {
             agreement.recovered(mark.id(), lastIndex);
         }
@@ -186,6 +197,12 @@ public final class GroupRecovery {
         if (owesMark && !mayQueue) {
             rewrite(false, mark);
         }
+    }
+
+    /* No start founds a group that has a term, not even in an earlier release. */
+    private void recordJoin() throws IOException {
+        hardState = new HardState(Generations.BOOTSTRAP.term(), 0, 0);
+        rewrite(false, SnapshotMark.NONE);
     }
 
     private void checkGeneration(AppliedState held) throws IOException {
@@ -283,8 +300,7 @@ public final class GroupRecovery {
      * @throws IOException if the group has no other member
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
-        if (host == null || OnlyVoter.isByConfig(config)
-                || (held.index() <= lastIndex && OnlyVoter.isByLog(host.memberId(), stored))) {
+        if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep its files, and put back the state or the log that is missing."
                     + " If that is gone, restore a backup in a new place");
@@ -298,10 +314,22 @@ public final class GroupRecovery {
             moveTo(true, new SnapshotMark(held.last(), held.confState()));
         } else {
             moveTo(true,
-                    config.start() == GroupStart.NEW && Generations.range(hardState.term()) == 0
-                            ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
-                            : SnapshotMark.NONE);
+                    config.start() == GroupStart.NEW && !OnlyVoter.isByConfig(config)
+                            && Generations.range(hardState.term()) == 0
+                                    ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
+                                    : SnapshotMark.NONE);
         }
+    }
+
+    /* A member that has joined may name only itself for good. So that list counts only if the disk shows no other voter. */
+    private boolean isOnlyVoter(Host on, AppliedState held) throws IOException {
+        if (held.index() > lastIndex) {
+            return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
+        }
+        boolean showsOthers = !OnlyVoter.is(on.memberId(), mark.confState())
+                && on.hadOthers().test(config.group());
+        return (OnlyVoter.isByConfig(config) && !showsOthers)
+                || OnlyVoter.isByLog(on.memberId(), stored);
     }
 
     /** Lets the log begin after {@code begin}, durably. */

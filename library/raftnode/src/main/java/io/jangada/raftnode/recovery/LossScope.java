@@ -126,9 +126,18 @@ public final class LossScope {
 
     /** Called before {@code group} begins or joins without a log. */
     public void begin(long group) {
-        if (lastLoss != Found.NEVER && !newGroups.contains(group)) {
+        if (coversBeginning(group)) {
             file.add(group);
         }
+    }
+
+    /** Whether {@code group} has a loss that {@link #begin} would not record again. */
+    public boolean hasOwnLoss(long group) {
+        return file.has(group) && !coversBeginning(group);
+    }
+
+    private boolean coversBeginning(long group) {
+        return lastLoss != Found.NEVER && !newGroups.contains(group);
     }
 
     /**

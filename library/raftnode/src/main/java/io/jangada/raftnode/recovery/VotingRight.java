@@ -132,6 +132,12 @@ public final class VotingRight {
         return state == State.VOTING;
     }
 
+    /** Whether this member joins without a loss, and knows no other member yet. */
+    public boolean hasNobodyToAsk() {
+        return state == State.ASKING && !membership.get().isKnown()
+                && OnlyVoter.isByConfig(start.config());
+    }
+
     long token() {
         return start.token();
     }
@@ -212,7 +218,8 @@ public final class VotingRight {
         Electorate newest = peersElectorate.index() > membership.get().index()
                 ? peersElectorate
                 : membership.get().electorate();
-        return newest.voters().isEmpty()
+        // A member that joins and names only itself knows no voter yet.
+        return newest.voters().isEmpty() && !OnlyVoter.isByConfig(start.config())
                 ? start.config().members().stream().map(Member::id).distinct().toList()
                 : List.copyOf(newest.voters());
     }

@@ -42,7 +42,7 @@ public final class OnlyVoter {
                         .anyMatch(step -> step.type() == ConfChangeType.ADD_NODE);
     }
 
-    /** Whether the program names no other member. That may be outdated, so it only justifies the refusal of a start without data. */
+    /** Whether the program names no other member. That proves nothing: the list may be outdated, or the member may have joined. */
     public static boolean isByConfig(GroupConfig config) {
         return config.members().size() == 1;
     }
