@@ -5,17 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.network.Network;
+import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.SupersededException;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** A machine of a {@link LongRun}. Its program keeps the first configuration of each group, however the members change. */
 final class AgingHost {
     static final int LOG_BYTES_MAX = 32 << 10;
+    private static final String JOINS = "a member that joins waits for its group";
     private static final WalConfig WAL = new WalConfig(LOG_BYTES_MAX / 2,
             2 * OperatedHost.COMMAND_BYTES_MAX, LOG_BYTES_MAX / 4);
 
@@ -136,9 +141,13 @@ final class AgingHost {
         disk.replace(next);
         // A member that begins a group alone has nobody to ask, and cannot notice its loss (ADR 5).
         children.values().removeIf(config -> config.members().size() == 1);
-        configs.replaceAll((group, config) -> config.members().size() == 1
+        configs.replaceAll((group, config) -> foundsAlone(config)
                 ? group.config(GroupStart.JOIN, group.voters)
                 : config);
+    }
+
+    private static boolean foundsAlone(GroupConfig config) {
+        return config.start() == GroupStart.NEW && config.members().size() == 1;
     }
 
     /** Begins a group that has never run. */
@@ -158,6 +167,33 @@ final class AgingHost {
         members.add(id);
         configs.put(group, group.config(GroupStart.JOIN, members));
         start(group);
+    }
+
+    /** Joins with a list of only this member. The program may crash at once, and go on with the host's list, or with NEW. */
+    void joinAlone(AgingGroup group) throws IOException {
+        configs.put(group, group.config(GroupStart.JOIN, List.of(id)));
+        start(group);
+        if (bed.chance.once(2)) {
+            bed.tell("host " + id + " restarts while it joins " + group);
+            configs.remove(group);
+            restart();
+            GroupConfig listed = host().groups().stream().filter(one -> one.group() == group.number)
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new Violation(JOINS, "host " + id + " does not list " + group))
+                    .config().build();
+            configs.put(group, bed.chance.once(2)
+                    ? group.config(GroupStart.NEW, List.of(id))
+                    : group.config(listed.start(),
+                            listed.members().stream().map(Member::id).toList()));
+            start(group);
+        }
+        bed.time.runFor(Duration.ofMillis(500));
+        RaftStatus status = lastNode(group).status();
+        if (status.confState().voters().equals(List.of(id))
+                || (status.votes() && status.last().index() == 0)) {
+            throw new Violation(JOINS, "in " + group + ", " + describe(group));
+        }
     }
 
     void stop(AgingGroup group) {
@@ -184,8 +220,8 @@ final class AgingHost {
             node = host().start(config,
                     new MemoryStateMachine<>(journal));
         } catch (IOException refused) {
-            // An old member that began alone, and has destroyed the group, knows nobody whom it could join.
-            if (!group.outdated().contains(id) || config.members().size() > 1) {
+            // An old member that began alone, and has destroyed the group, must not begin it again.
+            if (!group.outdated().contains(id) || !foundsAlone(config)) {
                 blameDisk(refused);
             }
             return;
@@ -202,7 +238,8 @@ final class AgingHost {
     private void failed(AgingGroup group, Throwable cause) {
         String what = group + " has failed on host " + id + ": " + cause;
         bed.tell(what);
-        if (!disk.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))) {
+        if (!disk.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))
+                && !(cause instanceof AlreadyBegunException && group.outnumbered.contains(id))) {
             bed.broke(new IllegalStateException(what, cause));
         }
     }

@@ -49,7 +49,8 @@ final class LongRun {
                 this::shrink,
                 this::replaceDisk, this::replaceDisk, this::replaceDisk, this::replaceDisk,
                 this::outages, this::troubleDisk, this::troubleDisk,
-                () -> new LostMajority(cluster, anyGroup()).run());
+                () -> new LostMajority(cluster, anyGroup()).run(),
+                this::createTwice, () -> moves.moveAndReturn(anyGroup()));
         try {
             for (AgingHost host : cluster.hosts) {
                 host.open();
@@ -70,6 +71,12 @@ final class LongRun {
     private void create() throws IOException {
         makeRoom();
         found(chance.shuffled(cluster.hosts).subList(0, chance.oneOf(List.of(1, 2, 3, 3))));
+    }
+
+    private void createTwice() throws IOException {
+        makeRoom();
+        new RepeatedCreation(cluster, add(chance.shuffled(cluster.hosts).stream()
+                .limit(Moves.REPAIRING_VOTERS).map(host -> host.id).toList())).run();
     }
 
     private void found(List<AgingHost> founders) throws IOException {

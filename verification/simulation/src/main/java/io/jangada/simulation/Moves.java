@@ -48,6 +48,19 @@ record Moves(AgingCluster cluster) {
         move(group, anyVoter(group));
     }
 
+    /** Moves a voter away, and then one back to that host, which has destroyed the group. */
+    void moveAndReturn(AgingGroup group) throws IOException {
+        AgingHost home = anyVoter(group);
+        move(group, home);
+        if (!group.voters.contains(home.id)) {
+            AgingHost from = anyVoter(group);
+            cluster.bed.tell(group + " moves back to host " + home.id);
+            enlist(group, home);
+            change(group, members -> members.move(from.id, Testbed.member(home.id), CATCH_UP));
+            dismiss(group, from);
+        }
+    }
+
     private void move(AgingGroup group, AgingHost from) throws IOException {
         Optional<Long> to = recruit(group);
         if (to.isPresent()) {
@@ -78,10 +91,18 @@ record Moves(AgingCluster cluster) {
         }
         AgingHost host = cluster.bed.chance.shuffled(free).stream()
                 .min(Comparator.comparing(one -> group.founders.contains(one.id))).orElseThrow();
+        enlist(group, host);
+        return Optional.of(host.id);
+    }
+
+    private void enlist(AgingGroup group, AgingHost host) throws IOException {
         cluster.bed.tell("host " + host.id + " joins " + group);
         group.voters.add(host.id);
-        host.join(group);
-        return Optional.of(host.id);
+        if (cluster.bed.chance.once(3)) {
+            host.join(group);
+        } else {
+            host.joinAlone(group);
+        }
     }
 
     private void dismiss(AgingGroup group, AgingHost host) throws IOException {

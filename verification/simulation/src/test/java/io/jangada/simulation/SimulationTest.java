@@ -70,7 +70,8 @@ class SimulationTest {
             return trace.hash();
         }).distinct()).hasSize(4);
         assertThat(String.join("\n", events)).contains("splits off", "gets another disk",
-                "refuses a start", "has recovered", "SupersededException");
+                "refuses a start", "has recovered", "SupersededException", "moves back",
+                "restarts while it joins", "repeats the creation");
     }
 
     private static void areKept(long firstSeed, int count) {
