@@ -54,7 +54,6 @@ import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -575,24 +574,5 @@ public final class Applier implements StateMachine<ApplyResult> {
         commit(batch -> at);
         store.persist();
         observer.restored();
-    }
-
-    private record StoreSnapshot(MvccStore store, ReadView view, AppliedState at)
-            implements
-                StateSnapshot {
-        @Override
-        public void persist() {
-            store.persist();
-        }
-
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            view.writeTo(out);
-        }
-
-        @Override
-        public void close() {
-            view.close();
-        }
     }
 }
