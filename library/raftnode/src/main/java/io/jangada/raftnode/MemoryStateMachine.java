@@ -16,8 +16,7 @@ import java.util.List;
 /**
  * A state machine for a {@link MemoryState}. It tracks the applied index, and writes and reads
  * snapshots. {@link MemoryState#save} runs on the apply loop between two batches, so it should take
- * milliseconds. For a larger state, implement {@link StateMachine}: the host then writes snapshots
- * in the background.
+ * milliseconds. For a larger state, implement {@link DirectoryState} or {@link StateMachine}.
  *
  * <p>Threads: see {@link StateMachine}.
  *
@@ -71,7 +70,7 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
     public StateSnapshot snapshot() {
         try {
             return new Saved(at, requireNonNull(state.save(), "save() has returned null"));
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError own) {
+        } catch (Exception | StackOverflowError | LinkageError | AssertionError own) {
             return new Unsaved(at, own);
         }
     }

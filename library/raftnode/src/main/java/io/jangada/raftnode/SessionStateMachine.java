@@ -32,7 +32,7 @@ import java.util.Optional;
  * replicated state: snapshots include it, and {@link SessionLimits} bounds it.
  *
  * <p>The wrapped state machine gets one command at a time. If it has its own storage, it must be a {@link StagedStateMachine}, which stores
- * its state and the table in one atomic write.
+ * its state and the table in one atomic write. A {@link DirectoryStateMachine} is one.
  *
  * <p>If the group has run without sessions, call {@link #addedInVersion}. A state machine around this one must forward each call of
  * {@link #isPersistent} on the caller's thread: the host finds the sessions by that call.
@@ -99,6 +99,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     @Override
     public boolean isPersistent() {
         SessionSearch.reached(setup);
+        boolean unusedKind = machine.isPersistent(); // The host finds a DirectoryStateMachine by this call.
         return machine instanceof StagedStateMachine;
     }
 

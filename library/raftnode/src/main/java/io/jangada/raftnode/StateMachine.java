@@ -29,8 +29,9 @@ import java.util.List;
  * atomic unit. This need not be durable until {@link StateSnapshot#persist} returns. After a crash,
  * the host replays the log from the state that {@link #recover} returns.
  *
- * <p>An exception from any method stops the group on this member. Its data stays intact. If a
- * method leaves the interrupt flag set on one of the host's threads, the host clears the flag.
+ * <p>An exception from {@link #snapshot}, {@link StateSnapshot#writeTo} or {@link StateSnapshot#writeFiles} only {@linkplain
+ * RaftObserver#snapshotFailed fails that snapshot}. Any other stops the group on this member. Its data stays intact. If a method
+ * leaves the interrupt flag set on one of the host's threads, the host clears the flag.
  *
  * @param <R> the result of a command; only the member that proposed the command hands it to the
  *     caller

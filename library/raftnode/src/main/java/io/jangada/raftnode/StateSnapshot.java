@@ -17,7 +17,7 @@ public interface StateSnapshot extends StateWriter, AutoCloseable {
     /**
      * Makes the state up to {@link #at} durable in the state machine's own storage. Only called if
      * the state machine {@linkplain StateMachine#isPersistent has one}; for others, the host writes
-     * a file.
+     * a file. An exception stops the group on this member, because a failed fsync must not be retried.
      */
     void persist() throws IOException;
 

@@ -17,11 +17,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +193,36 @@ class FileSnapshotsTest {
 
         assertThat(awaitFailure(group)).hasMessageContaining(Path.of(name).getName(0).toString());
         assertThat(group.leader.hasFileSets()).isFalse();
+        assertThat(group.leader.leads()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot", "writeFiles"})
+    void anyExceptionFailsTheSnapshotButNotTheGroup(String method) throws IOException {
+        Set<String> failing = new HashSet<>();
+        Consumer<String> call = name -> {
+            if (failing.remove(name)) {
+                throw new IllegalStateException(name);
+            }
+        };
+        DiskGroup group = new DiskGroup(disk -> new DiskJournal(disk) {
+            @Override
+            public StateSnapshot snapshot() {
+                call.accept("snapshot");
+                return super.snapshot();
+            }
+
+            @Override
+            AppliedState checkpoint(Path directory) throws IOException {
+                call.accept("writeFiles");
+                return super.checkpoint(directory);
+            }
+        });
+        failing.add(method);
+
+        assertThat(awaitFailure(group)).hasMessage(method);
+
+        group.catchUp();
         assertThat(group.leader.leads()).isTrue();
     }
 

@@ -185,14 +185,14 @@ class RaftNodeTest {
     }
 
     @Test
-    void aMachineThatCannotTellItsStateStopsTheMember() throws Exception {
+    void aMachineThatCannotTellItsStateIsAskedAgain() throws Exception {
         Cluster cluster = Cluster.of(1, group -> group.snapshotCount(5));
         long leader = cluster.awaitLeader();
         List<Throwable> failures = new ArrayList<>();
         cluster.node(1).addObserver(new RaftObserver() {
             @Override
-            public void stopped(Optional<Throwable> failure) {
-                failure.ifPresent(failures::add);
+            public void snapshotFailed(Throwable failure) {
+                failures.add(failure);
             }
         });
         RuntimeException mistake = new ConcurrentModificationException();
@@ -200,9 +200,15 @@ class RaftNodeTest {
             throw mistake;
         });
         for (int i = 0; i < 10; i++) {
-            cluster.propose(leader, "line"); // The member stops during one of them.
+            cluster.write(leader, "line");
         }
         assertThat(failures).containsExactly(mistake);
+        assertThat(cluster.disk(1).list(SNAPSHOTS)).isEmpty();
+
+        cluster.loops.runFor(Duration.ofSeconds(10));
+        cluster.write(leader, "line");
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        assertThat(cluster.disk(1).list(SNAPSHOTS)).hasSize(1);
     }
 
     @Test

@@ -179,7 +179,7 @@ class InterleavingsTest {
 
     private static ApplyLoop applyLoop(int threadCount) {
         return new ApplyPool(new InPlace(), 1, threadCount, () -> 1, failure -> {})
-                .newLoop(() -> false, failure -> {});
+                .newLoop(() -> false, failure -> {}, false);
     }
 
     /* No race here asks the core or the peers, and Lincheck would take long to instrument them. */

@@ -14,6 +14,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.state.Agreement;
@@ -189,12 +190,20 @@ public final class EntryApplier<R> implements AppliedIndex {
         }
     }
 
-    /** Takes a snapshot of the state on the apply loop, and calls {@code then} with it in the background. */
-    public void takeState(Consumer<StateSnapshot> then) {
-        loop.execute(() -> {
-            StateSnapshot state = machine.snapshot();
-            loop.executeBeside(() -> then.accept(state));
-        });
+    /** Takes a snapshot of the state between two batches, and calls {@code then} with it in the background. If that throws, calls {@code failed}. */
+    public void takeState(Consumer<StateSnapshot> then, Consumer<Exception> failed) {
+        loop.execute(() -> takeStateNow(then, failed));
+    }
+
+    /** Like {@link #takeState}, for the state at {@link #index}. Only for the apply loop. */
+    public void takeStateNow(Consumer<StateSnapshot> then, Consumer<Exception> failed) {
+        Runnable take = () -> OwnCode.attempt(machine::snapshot, failed)
+                .ifPresent(state -> loop.executeBeside(() -> then.accept(state)));
+        if (loop.savesAside()) {
+            loop.saveAside(take, this::drain);
+        } else {
+            take.run();
+        }
     }
 
     /** Frees the memory that large batches and many waiters have needed. Any thread. */
@@ -216,7 +225,7 @@ public final class EntryApplier<R> implements AppliedIndex {
     private void drain() {
         scheduled.set(false);
         long before = applied;
-        while (!blocked) {
+        while (!blocked && !loop.hasAside()) {
             if (current != null) {
                 applyCurrent(current);
                 continue;
@@ -253,6 +262,9 @@ public final class EntryApplier<R> implements AppliedIndex {
                     entry.index(), reached);
             if (reached == batchEndIndex) {
                 flush();
+            }
+            if (loop.hasAside()) {
+                return;
             }
             if (entry.type() != EntryType.NORMAL) {
                 flush();
@@ -320,6 +332,9 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     /** Applies the gathered commands and reports the results. */
     private void flush() {
+        if (loop.hasAside()) {
+            return; // A save must find the state for which it was asked. The loop drains again after it.
+        }
         for (int begin = 0; begin < commands.size();) {
             begin += applyFrom(begin);
         }

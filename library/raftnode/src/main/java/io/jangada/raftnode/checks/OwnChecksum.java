@@ -1,10 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.checks;
 
-import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.state.AppliedIndex;
@@ -21,18 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class OwnChecksum {
     private static final Logger LOGGER = Loggers.named("RaftNode");
 
-    private final StateMachine<?> machine;
+    private final boolean hasChecksums;
     private final @Nullable SessionSetup sessions;
     private final EntryApplier<?> applier;
-    private final ApplyLoop applyLoop;
     private final AtomicReference<@Nullable Request> waiting = new AtomicReference<>();
 
-    public OwnChecksum(StateMachine<?> machine, @Nullable SessionSetup sessions,
-            EntryApplier<?> applier, ApplyLoop applyLoop) {
-        this.machine = machine;
+    /** @param hasChecksums false for a directory whose files differ for equal states */
+    public OwnChecksum(boolean hasChecksums, @Nullable SessionSetup sessions,
+            EntryApplier<?> applier) {
+        this.hasChecksums = hasChecksums;
         this.sessions = sessions;
         this.applier = applier;
-        this.applyLoop = applyLoop;
     }
 
     /**
@@ -65,10 +62,11 @@ public final class OwnChecksum {
 
         @Override
         public void ready(long index) {
-            if (waiting.compareAndSet(this, null) && !isOver() && applier.index() == index
+            if (waiting.compareAndSet(this, null) && !isOver() && hasChecksums
+                    && applier.index() == index
                     && (sessions == null || !sessions.lacksLoggedLimits())) {
-                StateSnapshot state = machine.snapshot();
-                applyLoop.executeBeside(() -> checksum.complete(compute(state)));
+                applier.takeStateNow(state -> checksum.complete(compute(state)),
+                        ignored -> checksum.complete(OptionalLong.empty()));
             } else {
                 checksum.complete(OptionalLong.empty());
             }

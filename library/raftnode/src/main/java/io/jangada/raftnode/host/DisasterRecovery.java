@@ -96,7 +96,8 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
             throws IOException {
         UnaryOperator<Entry> standIn = host.settings.standIn(machine);
         StateMachine<?> guarded = new GuardedMachine<>(machine);
-        boolean unusedKind = guarded.isPersistent(); // A state machine may rely on this call coming first.
+        // This calls isPersistent, which a state machine may expect first.
+        host.snapshots.maybeAttach(stored, guarded, host.settings.random());
         GroupRecovery.Recovered recovered = GroupRecovery.stopped(config, guarded,
                 host.snapshots.store(),
                 (resets, mark, hardState) -> data.writeNow(stored.group(), resets, mark, hardState),
@@ -149,6 +150,12 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
                 .isPresent()) {
             throw Remains.inTheWay(config.group());
         }
+        // An interrupted attempt may also leave the export's own state as a save.
+        if (host.snapshots.lastSave(config.group()).filter(Generations::isPastStart)
+                .filter(id -> !id.equals(tail.base().last())).isPresent()) {
+            throw Remains.inTheWay(config.group());
+        }
+        host.snapshots.maybeAttach(stored, machine, host.settings.random());
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
         AppliedState unusedState = machine.recover();

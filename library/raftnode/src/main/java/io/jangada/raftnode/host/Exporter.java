@@ -11,8 +11,8 @@ import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupExport;
-import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.StateWriter;
@@ -59,23 +59,33 @@ record Exporter(RunningNode<?> node, Path file) {
         // also waits until the state has the entries that have left memory.
         long applied = Math.max(status.applied(), node.storage.firstIndexInMemory() - 1);
         List<Entry> entries = entriesFrom(applied);
-        CompletableFuture<?> unusedEnd = takeState(applied)
-                .thenApplyAsync(state -> writeRunning(state, entries),
-                        node.applyLoop::executeBeside)
+        CompletableFuture<StateSnapshot> taken = new CompletableFuture<>();
+        CompletableFuture<?> unusedEnd = taken.thenApply(state -> writeRunning(state, entries))
                 .thenAccept(tail -> done.complete(tail.summary(status.commit())))
                 .exceptionally(failure -> {
                     done.completeExceptionally(failure);
                     return null;
                 });
+        takeState(applied, taken);
     }
 
-    /* A removed member refuses reads. But it may have the last copy, if a rival group has reported its removal. */
-    private CompletableFuture<StateSnapshot> takeState(long applied) {
-        StateMachine<?> machine = new GuardedMachine<>(node.machine);
-        return node.group.status().isRemoved() && node.status().applied() >= applied
-                ? CompletableFuture.supplyAsync(machine::snapshot, node.applyLoop)
-                : node.reads().read(Consistency.atLeast(applied), machine::snapshot)
-                        .thenApply(this::state);
+    /* A removed member refuses reads. But it may have the last copy, if a rival group has reported its removal. And a read would
+     * time out behind a long save. */
+    private void takeState(long applied, CompletableFuture<StateSnapshot> taken) {
+        if (node.status().applied() >= applied
+                && (node.group.status().isRemoved() || node.applyLoop.savesAside())) {
+            node.applier.takeState(taken::complete, taken::completeExceptionally);
+            return;
+        }
+        CompletableFuture<?> unusedEnd = node.reads().read(Consistency.atLeast(applied))
+                .thenAccept(permit -> {
+                    switch (permit) {
+                        case ReadResult.Ready ignored ->
+                            node.applier.takeState(taken::complete, taken::completeExceptionally);
+                        case ReadResult.Refused refused ->
+                            taken.completeExceptionally(refusal(refused.reason()));
+                    }
+                });
     }
 
     /*
@@ -97,13 +107,6 @@ record Exporter(RunningNode<?> node, Path file) {
 
     private static Entry empty(EntryId id) {
         return new Entry(id.term(), id.index(), EntryType.NORMAL, Bytes.EMPTY);
-    }
-
-    private StateSnapshot state(QueryResult<StateSnapshot> taken) {
-        return switch (taken) {
-            case QueryResult.Answered<StateSnapshot> answered -> answered.value();
-            case QueryResult.Refused<StateSnapshot> refused -> throw refusal(refused.reason());
-        };
     }
 
     private LogTail writeRunning(StateSnapshot state, List<Entry> entries) {

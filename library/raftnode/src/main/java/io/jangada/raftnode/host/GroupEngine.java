@@ -166,7 +166,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                     parts.log.compaction().snapshotBegun();
                 }
             }
-            case GroupEffect.TakeState(var job) -> parts.applier.takeState(job);
+            case GroupEffect.TakeState(var job, var failed) -> parts.applier.takeState(job, failed);
             case GroupEffect.ReportFailedSnapshot(Exception failure) -> {
                 parts.log.compaction().notWritten();
                 parts.group.observers().tell(one -> one.snapshotFailed(failure));

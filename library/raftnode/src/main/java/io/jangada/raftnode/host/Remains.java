@@ -31,8 +31,10 @@ record Remains(SnapshotDirectory snapshots) {
      * @throws IllegalArgumentException if an earlier generation has left data
      */
     boolean showRunOf(StoredGroup stored, int generation) throws IOException {
-        Optional<EntryId> reached = snapshots.store().newest(stored.group()).map(SnapshotFile::id)
+        Optional<EntryId> saved = snapshots.lastSave(stored.group())
                 .filter(Generations::isPastStart);
+        Optional<EntryId> reached = snapshots.store().newest(stored.group()).map(SnapshotFile::id)
+                .filter(Generations::isPastStart).or(() -> saved);
         if (isDropped(stored)
                 || reached.filter(id -> Generations.of(id.term()) < generation).isPresent()) {
             throw inTheWay(stored.group());

@@ -45,6 +45,7 @@ import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
+import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Group;
@@ -130,7 +131,8 @@ public final class RunningNode<R> {
 
         // What the disk has.
         peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);
-        FileSets sets = host.snapshots.setsFor(id, guarded, random);
+        Saves saves = host.snapshots.maybeAttach(host.writer.stored(id), guarded, random);
+        FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
@@ -156,7 +158,7 @@ public final class RunningNode<R> {
                 host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
         node = engine.newNode();
-        applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail);
+        applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail, saves != null);
         sleep = new Sleep(group, effects, host.heartbeats);
 
         // The parts of the Raft thesis.
@@ -172,7 +174,7 @@ public final class RunningNode<R> {
                 random.nextLong());
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
                 () -> setup == null ? 0 : setup.configuredToIndex());
-        snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets,
+        snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, saves,
                 guarded.isPersistent(), applier, peers, agreement);
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions);
         leadership = new Leadership(group, loop, effects, sleep);
@@ -185,8 +187,8 @@ public final class RunningNode<R> {
                 message -> host.recovery.withholds(recovery, message));
         applies = new LazyApplies(group.laziness(), memberId, applier);
         comparisons = new Comparisons(group, loop, effects, host.questions,
-                new OwnChecksum(guarded, setup, applier, applyLoop), host.settings.version(),
-                guarded.isComparable());
+                new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
+                host.settings.version(), guarded.isComparable());
         diagnosis = new Diagnosis(recovery, host.peers);
         all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
                 membership, log, snapshots, comparisons, diagnosis, leadership,

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.loops;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,25 +18,27 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: the caller that adds the only task asks for a turn, and a turn that leaves tasks asks for the next one.
  */
 public final class ApplyLoop implements Executor {
-    private record Restore(Runnable work, Runnable then) {}
+    private record Aside(Runnable work, Runnable then, boolean isSave) {}
 
     private final ApplyPool pool;
     private final FailureGuard guard;
+    private final boolean savesAside;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    /** The tasks that wait, and those of the current turn. A restore in the background counts as one. */
+    /** The tasks that wait, and those of the current turn. Work in the background counts as one. */
     private final AtomicInteger taskCount = new AtomicInteger();
     /** The work that may be inside the state machine. Tasks that wait do not count: a stop drops them. */
     private final WorkCount calls = new WorkCount();
     private final ProgressMeter progress = new ProgressMeter(1);
     private final Runnable turn = this::runTurn;
-    /** The restore that the current task has asked for. Belongs to the turn. */
-    private @Nullable Restore aside;
+    /** The saves and restores that tasks have asked for. Belongs to the turn. */
+    private final List<Aside> asides = new ArrayList<>(0);
     /** The thread of the current turn. Written by that thread, read by the node loop. */
     private volatile @Nullable Thread thread;
 
-    ApplyLoop(ApplyPool pool, FailureGuard guard) {
+    ApplyLoop(ApplyPool pool, FailureGuard guard, boolean savesAside) {
         this.pool = pool;
         this.guard = guard;
+        this.savesAside = savesAside;
     }
 
     /** Runs {@code task} after all earlier tasks, unless the group has stopped by then. If it throws, the group stops. */
@@ -58,15 +62,30 @@ public final class ApplyLoop implements Executor {
      * @param hasState whether the state machine has been initialized or restored, or has recovered a state
      */
     public boolean mayRestoreAside(boolean hasState) {
-        return pool.mayRestoreAside(hasState);
+        return savesAside || pool.mayRestoreAside(hasState);
     }
 
     /**
      * Runs {@code work} in the background when the current task has ended, and then {@code then} on this loop. All other tasks of this loop
-     * wait for both, and hold no thread meanwhile. Only a task of this loop may call this, and only once.
+     * wait for both, and hold no thread meanwhile. Only a task of this loop may call this.
      */
     public void restoreAside(Runnable work, Runnable then) {
-        aside = new Restore(work, then);
+        asides.add(new Aside(work, then, false));
+    }
+
+    /** Whether the state machine's {@code snapshot} may take long, and so needs {@link #saveAside}. */
+    public boolean savesAside() {
+        return savesAside;
+    }
+
+    /** Like {@link #restoreAside}. The host's checks see how long it takes. */
+    public void saveAside(Runnable work, Runnable then) {
+        asides.add(new Aside(work, then, true));
+    }
+
+    /** Whether a save or a restore waits for the end of the current task. Only a task of this loop may call this. */
+    public boolean hasAside() {
+        return !asides.isEmpty();
     }
 
     /** Runs {@code task} in the background, beside this loop. It may use a snapshot of the state: {@link #close} waits for it. */
@@ -112,8 +131,8 @@ public final class ApplyLoop implements Executor {
         Thread caller = thread;
         int checks = progress.check();
         return caller == null
-                ? new ApplyWaits.Wait(0, checks, null)
-                : new ApplyWaits.Wait(checks, 0, caller);
+                ? new ApplyWaits.Wait(0, checks, 0, null)
+                : new ApplyWaits.Wait(checks, 0, 0, caller);
     }
 
     private void queueTurn(Runnable next) {
@@ -130,7 +149,7 @@ public final class ApplyLoop implements Executor {
         beginTurn();
         int dueCount = taskCount.get();
         int count = 0;
-        while (count < dueCount && aside == null) {
+        while (count < dueCount && !hasAside()) {
             run(tasks.remove());
             progressed();
             count++;
@@ -142,11 +161,14 @@ public final class ApplyLoop implements Executor {
         progress.finished();
         thread = null;
         pool.turnEnded(this);
-        Restore restore = aside;
-        if (restore != null) {
-            aside = null;
+        if (hasAside()) {
+            Aside aside = asides.removeFirst();
             taskCount.addAndGet(1 - doneCount);
-            pool.restore(() -> runAside(restore));
+            if (aside.isSave()) {
+                pool.save(this, () -> runAside(aside));
+            } else {
+                pool.restore(() -> runAside(aside));
+            }
         } else if (taskCount.addAndGet(-doneCount) > 0) {
             queueTurn(turn);
         } else {
@@ -154,11 +176,12 @@ public final class ApplyLoop implements Executor {
         }
     }
 
-    private void runAside(Restore restore) {
-        run(() -> guard.runUnlessStopped(restore.work()));
+    private void runAside(Aside aside) {
+        run(() -> guard.runUnlessStopped(aside.work()));
+        pool.asideEnded(this);
         queueTurn(() -> {
             beginTurn();
-            run(() -> guard.runUnlessStopped(restore.then()));
+            run(() -> guard.runUnlessStopped(aside.then()));
             endTurn(1);
         });
     }

@@ -33,6 +33,8 @@ public final class ApplyPool {
     private final ProgressMeter progress;
     /** The loops that have a turn, or wait for one. */
     private final Set<ApplyLoop> busy = ConcurrentHashMap.newKeySet();
+    /** The loops that wait for a save, with the number of checks since it began. */
+    private final Map<ApplyLoop, Integer> saving = new ConcurrentHashMap<>();
     private final WorkCount unfinished = new WorkCount();
     /** The background threads that run a task of this pool now. */
     private final Set<Thread> borrowed = ConcurrentHashMap.newKeySet();
@@ -62,9 +64,11 @@ public final class ApplyPool {
      * Creates the loop of one more group.
      *
      * @param groupFailed stops the group if one of its tasks throws
+     * @param savesAside see {@link ApplyLoop#savesAside}
      */
-    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed) {
-        return new ApplyLoop(this, new FailureGuard(isStopped, groupFailed));
+    public ApplyLoop newLoop(BooleanSupplier isStopped, Consumer<Exception> groupFailed,
+            boolean savesAside) {
+        return new ApplyLoop(this, new FailureGuard(isStopped, groupFailed), savesAside);
     }
 
     /** The loops that own the pool's threads. The host closes them. */
@@ -83,6 +87,11 @@ public final class ApplyPool {
                 progress.progressed();
             }
         }
+        saving.forEach((loop, checks) -> {
+            if (saving.replace(loop, checks, checks + 1)) {
+                waits.put(loop, new ApplyWaits.Wait(0, 0, checks, null));
+            }
+        });
         return new ApplyWaits(progress.check(), waits);
     }
 
@@ -129,6 +138,16 @@ public final class ApplyPool {
 
     void restore(Runnable task) {
         restores.execute(() -> borrow(task));
+    }
+
+    /* Saves do not queue like restores: a short one would hold up its group for as long as another group's takes. */
+    void save(ApplyLoop loop, Runnable task) {
+        saving.put(loop, 0);
+        background(task);
+    }
+
+    void asideEnded(ApplyLoop loop) {
+        saving.remove(loop);
     }
 
     void background(Runnable task) {

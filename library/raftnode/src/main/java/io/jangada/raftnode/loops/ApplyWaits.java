@@ -16,15 +16,16 @@ public record ApplyWaits(int poolChecks, Map<ApplyLoop, Wait> byLoop) {
      *
      * @param callChecks for how long its current call has made no progress
      * @param threadChecks for how long no thread has been free for it
+     * @param saveChecks for how long it has waited for a save in the background
      * @param caller the thread of that call; null without a call
      */
-    public record Wait(int callChecks, int threadChecks, @Nullable Thread caller) {
+    public record Wait(int callChecks, int threadChecks, int saveChecks, @Nullable Thread caller) {
 
-        private static final Wait NONE = new Wait(0, 0, null);
+        private static final Wait NONE = new Wait(0, 0, 0, null);
 
-        /** The longer of the two waits. */
+        /** The longest of these waits. */
         public int checks() {
-            return Math.max(callChecks, threadChecks);
+            return Math.max(Math.max(callChecks, threadChecks), saveChecks);
         }
     }
 
@@ -41,6 +42,6 @@ public record ApplyWaits(int poolChecks, Map<ApplyLoop, Wait> byLoop) {
         Wait own = byLoop.getOrDefault(loop, Wait.NONE);
         return own.threadChecks() >= poolChecks
                 ? own
-                : new Wait(own.callChecks(), poolChecks, own.caller());
+                : new Wait(own.callChecks(), poolChecks, own.saveChecks(), own.caller());
     }
 }

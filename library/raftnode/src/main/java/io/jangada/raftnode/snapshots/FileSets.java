@@ -9,10 +9,12 @@ import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
+import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -21,35 +23,43 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory for those snapshots of a group that are sets of files: {@code <group>.files}, beside the store's files. Each set has a
  * directory there, whose name is used only once. A received set that is complete also has a {@link Manifest} beside its directory.
  *
  * <p>A set serves only a transfer, since the state machine has its own storage. So a start deletes all sets, after it has finished a
- * restore that a crash interrupted. Thread-safe: immutable but for a counter. All methods may block, except {@link #deleteLater}.
+ * restore that a crash interrupted. {@link Saves} keeps lasting sets in a second such directory.
+ *
+ * <p>Thread-safe: immutable but for a counter. All methods may block, except {@link #deleteLater}.
  */
 public final class FileSets {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final String MANIFEST_SUFFIX = ".manifest";
+    private static final String DRAFT_SUFFIX = ".draft";
     private static final int BUFFER_BYTES = 1 << 16;
 
     final Disk disk;
     final long clusterId;
     final long group;
-    private final Path root;
+    final Path root;
+    /** Takes over the received sets, which are then trees; null if the state machine does that itself. */
+    final @Nullable Saves saves;
     private final Executor fileWork;
     /** Begins at random, because threads of the group's last run may still use their directories. */
     private final AtomicLong numbers;
 
-    FileSets(Disk disk, Path snapshotDirectory, long clusterId, long group, Executor fileWork,
-            long firstNumber) {
+    FileSets(Disk disk, Path root, long clusterId, long group, Executor fileWork, long firstNumber,
+            @Nullable Saves saves) {
         this.disk = disk;
         this.clusterId = clusterId;
         this.group = group;
         this.fileWork = fileWork;
-        root = snapshotDirectory.resolve(HexFormat.of().toHexDigits(group) + ".files");
+        this.root = root;
+        this.saves = saves;
         numbers = new AtomicLong(firstNumber);
     }
 
@@ -62,8 +72,40 @@ public final class FileSets {
         if (!manifests.isEmpty()) {
             disk.syncDirectory(root);
         }
+        deleteOrLog(disk, root);
+    }
+
+    /** Deletes the manifests that do not count yet. */
+    void deleteDrafts() throws IOException {
+        for (String name : disk.list(root)) {
+            if (name.endsWith(DRAFT_SUFFIX)) {
+                disk.delete(root.resolve(name));
+            }
+        }
+    }
+
+    /** The directories of all sets, also of those that have only a manifest. */
+    Stream<Path> all() throws IOException {
+        return Stream.concat(complete(), disk.listDirectories(root).stream().map(root::resolve))
+                .distinct();
+    }
+
+    /** The directories of the complete sets, in the order of their numbers. */
+    Stream<Path> complete() throws IOException {
+        return disk.list(root).stream()
+                .filter(name -> name.matches("[0-9a-f]{16}\\" + MANIFEST_SUFFIX))
+                .map(name -> root.resolve(name.replace(MANIFEST_SUFFIX, "")));
+    }
+
+    /** Gives all further sets higher numbers than {@code directory} has. The distance stays random. */
+    void continueAfter(Path directory) {
+        long number = HexFormat.fromHexDigitsToLong(String.valueOf(directory.getFileName()));
+        numbers.updateAndGet(own -> own >= number ? own : own + number);
+    }
+
+    static void deleteOrLog(Disk disk, Path directory) {
         try {
-            deleteTree(disk, root);
+            deleteTree(disk, directory);
         } catch (IOException e) { // A thread of the group's last run may still write there.
             LOGGER.log(Level.WARNING, "cannot delete the files of old snapshots: {0}",
                     e.toString());
@@ -76,6 +118,14 @@ public final class FileSets {
         }
         for (String name : disk.list(directory)) {
             disk.delete(directory.resolve(name));
+        }
+        if (disk instanceof FileDisk && Files.isDirectory(directory)) {
+            // An application may have left symbolic links to directories, which neither list has.
+            try (Stream<Path> rest = Files.list(directory)) {
+                for (Path link : rest.toList()) {
+                    disk.delete(link);
+                }
+            }
         }
         disk.delete(directory);
     }
@@ -95,7 +145,7 @@ public final class FileSets {
             needed.get().restoreInto(machine);
         } else if (held.index() < mark.index() && !disk.list(root).isEmpty()) {
             return held; // A damaged set may be all that is left of the state.
-        } else if (held.index() > 0 && !disk.list(root).isEmpty()) {
+        } else if (saves == null && held.index() > 0 && !disk.list(root).isEmpty()) {
             // The process may have ended in a restore, with a new state that is not durable yet.
             try (StateSnapshot state = machine.snapshot()) {
                 state.persist();
@@ -109,10 +159,12 @@ public final class FileSets {
         for (String name : disk.list(root)) {
             Path directory = root.resolve(name.replace(MANIFEST_SUFFIX, ""));
             try {
-                Manifest manifest = readManifest(directory);
+                Manifest manifest = readManifest(directory, saves != null);
                 if (isOwn(manifest) && manifest.at().last().equals(id)) {
                     for (Manifest.Item file : manifest.files()) {
-                        file.verify(checksum(directory.resolve(file.name()), ignored -> {}));
+                        if (!file.isDirectory()) {
+                            file.verify(checksum(directory.resolve(file.name()), ignored -> {}));
+                        }
                     }
                     return Optional.of(new ReceivedFiles(this, directory, manifest));
                 }
@@ -179,6 +231,11 @@ public final class FileSets {
 
     /** Marks a set as complete, durably. The content of its files must be durable. */
     ReceivedFiles commit(Path directory, Manifest manifest) throws IOException {
+        for (Manifest.Item item : manifest.files()) {
+            if (item.isDirectory()) {
+                disk.syncDirectory(directory.resolve(item.name()));
+            }
+        }
         disk.syncDirectory(directory);
         try (DiskFile file = disk.create(manifestOf(directory))) {
             file.write(manifest.encode().asByteBuffer(), 0);
@@ -188,15 +245,19 @@ public final class FileSets {
         return new ReceivedFiles(this, directory, manifest);
     }
 
-    private Manifest readManifest(Path directory) throws IOException {
+    Manifest readManifest(Path directory, boolean isTree) throws IOException {
         try (DiskFile file = disk.open(manifestOf(directory))) {
             byte[] encoded = new byte[Manifest.checkSize(file.bytes())];
             file.read(ByteBuffer.wrap(encoded), 0);
-            return Manifest.decode(encoded);
+            return Manifest.decode(encoded, isTree);
         }
     }
 
-    private static Path manifestOf(Path directory) {
+    static Path draftOf(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + DRAFT_SUFFIX);
+    }
+
+    static Path manifestOf(Path directory) {
         return directory.resolveSibling(directory.getFileName() + MANIFEST_SUFFIX);
     }
 
@@ -204,6 +265,7 @@ public final class FileSets {
     void delete(Path directory) {
         try {
             disk.delete(manifestOf(directory));
+            disk.delete(draftOf(directory));
             deleteTree(disk, directory);
         } catch (IOException e) {
             LOGGER.log(Level.WARNING, "cannot delete the files of a snapshot: {0}", e.toString());

@@ -75,7 +75,7 @@ final class FilesReceiver implements Receiver {
             head = Arrays.copyOf(head, Manifest.checkSize(ByteBuffer.wrap(head).getInt()));
             return;
         }
-        Manifest sent = Manifest.decode(head);
+        Manifest sent = Manifest.decode(head, sets.saves != null);
         long sentBytes = position + sent.fileBytes();
         if (!sets.isOwn(sent) || !sent.at().equals(offered) || sentBytes != totalBytes) {
             throw new InvalidFilesException("the manifest has cluster %x, group %d, %s and %d bytes"
@@ -88,6 +88,10 @@ final class FilesReceiver implements Receiver {
 
     /** Writes the bytes of {@code part} that belong to {@code item}. Returns whether that file is complete. */
     private boolean fill(Manifest.Item item, ByteBuffer part) throws IOException {
+        if (item.isDirectory()) {
+            sets.disk.createDirectories(directory.resolve(item.name()));
+            return true;
+        }
         int count = (int) Math.min(part.remaining(), item.bytes() - filePosition);
         if (count == 0 && item.bytes() > 0) {
             return false;

@@ -63,8 +63,10 @@ final class IncomingSnapshots {
      * See {@link Snapshots#receive}.
      *
      * @param copiesStream whether the state machine would copy a stream to the disk, beside its present state
+     * @param copiesToLoad whether any snapshot needs one more copy, for a {@code DirectoryState}
      */
-    SnapshotSink receive(SnapshotOffer offer, boolean copiesStream) throws IOException {
+    SnapshotSink receive(SnapshotOffer offer, boolean copiesStream, boolean copiesToLoad)
+            throws IOException {
         if (accepted.size() >= ACCEPTED_MAX) {
             throw new IOException(ACCEPTED_MAX + " earlier snapshots still wait to be restored");
         }
@@ -73,6 +75,7 @@ final class IncomingSnapshots {
         long stateBytes = copiesStream && receiver instanceof StreamReceiver
                 ? offer.totalBytes()
                 : 0;
+        stateBytes += copiesToLoad ? offer.totalBytes() : 0;
         if (offer.totalBytes() - receiver.bytes() > store.freeBytes() - stateBytes) {
             receiver.abort();
             throw new DiskFullException(
@@ -83,7 +86,9 @@ final class IncomingSnapshots {
 
     private Receiver begin(SnapshotOffer offer) throws IOException {
         var snapshot = offer.header().snapshot();
-        if (sets != null && MemberAddresses.attachment(snapshot.data()).equals(Manifest.OFFERED)
+        if (sets != null
+                && MemberAddresses.attachment(snapshot.data())
+                        .equals(Manifest.offer(sets.saves != null))
                 && sets.canLink()) {
             return new FilesReceiver(sets, new AppliedState(snapshot.id(), snapshot.confState()),
                     offer.totalBytes());

@@ -3,6 +3,7 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.state.SendableSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,11 +23,14 @@ import java.util.zip.CRC32C;
  * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order.
  *
  * @param files in the order of their names
+ * @param isTree whether the files are a {@link FileTree}, which has its own version
  */
-record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
+record Manifest(long clusterId, long group, AppliedState at, List<Item> files, boolean isTree) {
 
     /** The attachment to the addresses in an offer, which says that the snapshot is a set of files of this version. */
     static final Bytes OFFERED = Bytes.utf8("files 1");
+    /** The same for a tree. */
+    static final Bytes TREE_OFFERED = Bytes.utf8("files 2");
     /**
      * A receiver that takes files asks for the content after this position. Any other receiver asks for position 0, also one of an earlier
      * release. So the sender learns that it must send a stream, before it has sent a byte.
@@ -35,6 +39,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
     static final int FILES_MAX = 1 << 16;
     static final int BYTES_MAX = 10 << 20;
     private static final int VERSION = 1;
+    private static final int TREE_VERSION = 2;
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
     /** The sum of all sizes then fits into a long. */
     private static final long FILE_BYTES_MAX = 1L << 46;
@@ -43,8 +48,17 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
     private static final Pattern NAME = Pattern
             .compile("(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\.|$))[\\w.-]*[\\w-]");
 
-    /** A file, with the CRC-32C of its content. */
+    /** A file, with the CRC-32C of its content; or a directory of a tree. */
     record Item(String name, long bytes, int checksum) {
+        boolean isDirectory() {
+            return name.endsWith("/");
+        }
+
+        InvalidFilesException truncated() {
+            return new InvalidFilesException(
+                    "the snapshot's file " + name + " no longer has " + bytes + " bytes");
+        }
+
         void verify(CRC32C content) throws IOException {
             if ((int) content.getValue() != checksum) {
                 throw new InvalidFilesException("the snapshot's file " + name
@@ -55,6 +69,20 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
 
     Manifest {
         files = List.copyOf(files);
+    }
+
+    /** A flat set. */
+    Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
+        this(clusterId, group, at, files, false);
+    }
+
+    /** The attachment in the offer of {@code snapshot}. */
+    static Bytes offerOf(SendableSnapshot snapshot) {
+        return snapshot instanceof OutgoingFiles files ? offer(files.isTree()) : Bytes.EMPTY;
+    }
+
+    static Bytes offer(boolean isTree) {
+        return isTree ? TREE_OFFERED : OFFERED;
     }
 
     static void checkCount(int count) throws IOException {
@@ -95,7 +123,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
         ByteArrayOutputStream buffer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(buffer);
         out.write(new byte[HEAD_BYTES]);
-        out.writeInt(VERSION);
+        out.writeInt(isTree ? TREE_VERSION : VERSION);
         out.writeLong(clusterId);
         out.writeLong(group);
         byte[] position = at.encode().toByteArray();
@@ -108,12 +136,12 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
             out.writeInt(file.checksum());
         }
         byte[] encoded = buffer.toByteArray();
-        ByteBuffer.wrap(encoded).putInt(encoded.length).putInt(checksum(encoded));
+        ByteBuffer.wrap(encoded).putInt(checkSize(encoded.length)).putInt(checksum(encoded));
         return Bytes.wrap(encoded);
     }
 
     /** Decodes and checks a manifest from a peer or from the disk. Its size must have passed {@link #checkSize}. */
-    static Manifest decode(byte[] encoded) throws IOException {
+    static Manifest decode(byte[] encoded, boolean isTree) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
         if (in.readInt() != encoded.length || in.readInt() != checksum(encoded)) {
             throw new InvalidFilesException(
@@ -121,24 +149,28 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
         }
         try {
             int version = in.readInt();
-            if (version != VERSION) {
+            int wanted = isTree ? TREE_VERSION : VERSION;
+            if (version != wanted) {
                 throw new IOException(
-                        "a snapshot's manifest has version " + version + ", not " + VERSION);
+                        "a snapshot's manifest has version " + version + ", not " + wanted);
             }
             return new Manifest(in.readLong(), in.readLong(),
-                    AppliedState.decode(Bytes.wrap(in.readNBytes(in.readInt()))), readFiles(in));
+                    AppliedState.decode(Bytes.wrap(in.readNBytes(in.readInt()))),
+                    readFiles(in, isTree), isTree);
         } catch (EOFException | IllegalArgumentException e) {
             throw new InvalidFilesException("a snapshot's manifest is malformed: " + e);
         }
     }
 
-    private static List<Item> readFiles(DataInputStream in) throws IOException {
+    private static List<Item> readFiles(DataInputStream in, boolean isTree) throws IOException {
         int count = in.readInt();
         checkCount(count);
         List<Item> files = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Item file = new Item(in.readUTF(), in.readLong(), in.readInt());
-            checkName(file.name());
+            if (!isTree) {
+                checkName(file.name());
+            }
             if (i > 0 && file.name().compareTo(files.getLast().name()) <= 0) {
                 throw new InvalidFilesException(
                         "a snapshot lists the file " + file.name() + " twice or out of order");
@@ -148,6 +180,9 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files) {
                         + file.bytes() + " bytes, outside of 0 to " + FILE_BYTES_MAX);
             }
             files.add(file);
+        }
+        if (isTree) {
+            TreeNames.check(files);
         }
         return files;
     }

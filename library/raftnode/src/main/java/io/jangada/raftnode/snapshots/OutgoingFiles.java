@@ -23,22 +23,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A set of files that the state machine has made for other members. Transfers read these files themselves. The files are deleted once the
- * group and all transfers have released them. Thread-safe: immutable but for the count of users.
+ * group and all transfers have released them. Thread-safe: immutable but for the count of transfers.
  */
 final class OutgoingFiles implements SendableSnapshot {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
 
     private final FileSets sets;
-    private final Path directory;
+    private final SharedSet set;
     private final Manifest manifest;
     private final Bytes head;
-    private final AtomicInteger userCount = new AtomicInteger(1);
+    private final AtomicInteger transferCount = new AtomicInteger();
 
-    private OutgoingFiles(FileSets sets, Path directory, Manifest manifest) throws IOException {
+    /** Takes over one use of {@code set}. {@code head} is the encoded manifest. */
+    OutgoingFiles(FileSets sets, SharedSet set, Manifest manifest, Bytes head) {
         this.sets = sets;
-        this.directory = directory;
+        this.set = set;
         this.manifest = manifest;
-        head = manifest.encode();
+        this.head = head;
     }
 
     /** Lets {@code state} write its files, and reads them once for their checksums. Blocks. */
@@ -54,7 +55,9 @@ final class OutgoingFiles implements SendableSnapshot {
                 throw new InvalidFilesException("a snapshot may have no subdirectory, but has "
                         + sets.disk.listDirectories(directory));
             }
-            made = new OutgoingFiles(sets, directory, describe(sets, directory, at, meters));
+            Manifest manifest = describe(sets, directory, at, meters);
+            made = new OutgoingFiles(sets, new SharedSet(sets, directory), manifest,
+                    manifest.encode());
             return made;
         } finally {
             if (made == null) {
@@ -111,22 +114,25 @@ final class OutgoingFiles implements SendableSnapshot {
 
     @Override
     public SnapshotSource open() throws IOException {
-        if (userCount.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
-            throw new NoSuchFileException(directory.toString());
+        if (!set.maybeRetain()) {
+            throw new NoSuchFileException(set.directory().toString());
         }
+        transferCount.incrementAndGet();
         return new Source();
     }
 
-    /** Whether a transfer is open. Only for the group, before its release. */
+    boolean isTree() {
+        return manifest.isTree();
+    }
+
+    /** Whether a transfer is open. */
     boolean isBeingSent() {
-        return userCount.get() > 1;
+        return transferCount.get() > 0;
     }
 
     /** Ends one use. Does not block. */
     void release() {
-        if (userCount.decrementAndGet() == 0) {
-            sets.deleteLater(directory);
-        }
+        set.release();
     }
 
     /**
@@ -176,14 +182,13 @@ final class OutgoingFiles implements SendableSnapshot {
         private int readFile(long position, ByteBuffer target) throws IOException {
             Manifest.Item item = seek(position);
             if (file == null) {
-                file = sets.disk.open(directory.resolve(item.name()));
+                file = sets.disk.open(set.directory().resolve(item.name()));
             }
             long from = position - fileStart;
             int count = (int) Math.min(target.remaining(), item.bytes() - from);
             ByteBuffer piece = target.slice(target.position(), count);
             if (file.read(piece, from) < count) {
-                throw new InvalidFilesException("the snapshot's file " + item.name()
-                        + " no longer has " + item.bytes() + " bytes");
+                throw item.truncated();
             }
             target.position(target.position() + count);
             if (from == checkedBytes) {
@@ -225,6 +230,7 @@ final class OutgoingFiles implements SendableSnapshot {
         @Override
         public void close() {
             leaveFile();
+            transferCount.decrementAndGet();
             release();
         }
     }

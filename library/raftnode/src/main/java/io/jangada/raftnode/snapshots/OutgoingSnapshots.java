@@ -156,10 +156,9 @@ final class OutgoingSnapshots {
 
     private static boolean isDescribedBy(SendableSnapshot snapshot,
             Message.InstallSnapshot message) {
-        boolean offersFiles = MemberAddresses.attachment(message.snapshot().data())
-                .equals(Manifest.OFFERED);
         return snapshot.at().last().equals(message.snapshot().id())
-                && offersFiles == (snapshot instanceof OutgoingFiles);
+                && MemberAddresses.attachment(message.snapshot().data())
+                        .equals(Manifest.offerOf(snapshot));
     }
 
     /** Runs in the background. */

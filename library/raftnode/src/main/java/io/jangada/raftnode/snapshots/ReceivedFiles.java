@@ -21,16 +21,32 @@ record ReceivedFiles(FileSets sets, Path directory, Manifest manifest) implement
      */
     @Override
     public void restoreInto(StateMachine<?> machine) throws IOException {
+        if (sets.saves != null) {
+            sets.saves.replace(at(), (disk, save) -> {
+                linkInto(save);
+                return FileTree.in(disk, save, manifest.files());
+            });
+            machine.restoreFiles(at(), directory);
+            return;
+        }
         Path links = sets.newPath();
         try {
             sets.disk.createDirectories(links);
-            for (Manifest.Item file : manifest.files()) {
-                sets.disk.link(directory.resolve(file.name()), links.resolve(file.name()));
-            }
+            linkInto(links);
             sets.disk.syncDirectory(links); // The state machine may rename the whole directory.
             machine.restoreFiles(at(), links);
         } finally {
             sets.delete(links);
+        }
+    }
+
+    private void linkInto(Path links) throws IOException {
+        for (Manifest.Item item : manifest.files()) {
+            if (item.isDirectory()) {
+                sets.disk.createDirectories(links.resolve(item.name()));
+            } else {
+                sets.disk.link(directory.resolve(item.name()), links.resolve(item.name()));
+            }
         }
     }
 

@@ -1,18 +1,47 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot files of all groups of a host: streams in a {@link SnapshotStore}, and {@link FileSets} beside them. Immutable. */
+/** The snapshot files of all groups of a host: streams in a {@link SnapshotStore}, and {@link FileSets} and {@link Saves} beside them. Immutable. */
 public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, Executor fileWork) {
-    FileSets sets(long group, long firstNumber) {
-        return new FileSets(disk, store.directory(), clusterId, group, fileWork, firstNumber);
+
+    private static final String TRANSFERS_SUFFIX = ".files";
+    private static final String SAVES_SUFFIX = ".saves";
+
+    private FileSets sets(long group, String suffix, long firstNumber, @Nullable Saves saves) {
+        return new FileSets(disk,
+                store.directory().resolve(HexFormat.of().toHexDigits(group) + suffix), clusterId,
+                group, fileWork, firstNumber, saves);
+    }
+
+    /** Gives the {@code DirectoryStateMachine} in {@code machine} its saves, before it recovers. Returns null if there is none. */
+    public @Nullable Saves maybeAttach(StoredGroup log, StateMachine<?> machine,
+            RandomGenerator random) {
+        WorkingState state = WorkingState.in(machine).orElse(null);
+        if (state == null) {
+            return null;
+        }
+        Saves saves = new Saves(
+                sets(log.group(), SAVES_SUFFIX, random.nextInt(Integer.MAX_VALUE), null),
+                log.mark().id());
+        state.attach(saves);
+        return saves;
+    }
+
+    /** The position of the last save of a group that does not run. Blocks. */
+    public Optional<EntryId> lastSave(long group) throws IOException {
+        return new Saves(sets(group, SAVES_SUFFIX, 0, null), EntryId.ZERO).storedPosition();
     }
 
     /**
@@ -20,7 +49,8 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
      *
      * @throws IllegalArgumentException if the state machine has file snapshots, but no storage
      */
-    public @Nullable FileSets setsFor(long group, StateMachine<?> machine, RandomGenerator random) {
+    public @Nullable FileSets setsFor(long group, StateMachine<?> machine, @Nullable Saves saves,
+            RandomGenerator random) {
         if (!machine.hasFileSnapshots()) {
             return null;
         }
@@ -28,12 +58,13 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
             throw new IllegalArgumentException("the state machine of group " + group
                     + " has file snapshots, so isPersistent must return true");
         }
-        return sets(group, random.nextLong());
+        return sets(group, TRANSFERS_SUFFIX, random.nextLong(), saves);
     }
 
     /** Deletes all snapshots of a group that does not run, durably. Blocks. */
     public void deleteAll(long group) throws IOException {
-        sets(group, 0).deleteAll();
+        sets(group, SAVES_SUFFIX, 0, null).deleteAll();
+        sets(group, TRANSFERS_SUFFIX, 0, null).deleteAll();
         store.deleteGroup(group);
     }
 }

@@ -1,19 +1,22 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.Consumer;
@@ -33,8 +36,9 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, SnapshotStore 
     private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
 
     /*
-     * If the state machine cannot store its own state, the member cannot continue. A file that cannot be written, for example because the
-     * disk is full, is no such failure: the log keeps its entries, and the next snapshot tries again.
+     * If the state machine cannot store its own state, the member cannot continue: an fsync may have failed (law 5).
+     * A file that cannot be written, for example because the disk is full, is no such failure: the log keeps its entries, and the next
+     * snapshot tries again.
      */
     @Override
     public void accept(StateSnapshot state) {
@@ -49,26 +53,43 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, SnapshotStore 
                 inbox.post(new GroupEvent.StatePersisted(state.at(), isForPeer));
             }
             if (isForPeer || !isPersistent) {
-                inbox.post(writeFile(state));
+                OwnCode.attempt(() -> write(state), this::notWritten).ifPresent(
+                        made -> inbox.post(new GroupEvent.SnapshotWritten(made, isForPeer)));
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (NotSavedException e) {
+            notSaved(e);
+        } catch (Exception e) {
             inbox.fail(e);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
             inbox.fail(new IllegalStateException("the state cannot be written", own));
         }
     }
 
-    private GroupEvent writeFile(StateSnapshot state) {
-        try {
-            return new GroupEvent.SnapshotWritten(
-                    sets == null ? writeStream(state) : OutgoingFiles.make(sets, state, meters),
-                    isForPeer);
-        } catch (IOException | UncheckedIOException e) {
-            boolean isStopped = e instanceof InterruptedIOException;
-            LOGGER.log(isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written"),
-                    "snapshot not written", e);
-            return new GroupEvent.SnapshotNotWritten(e);
+    /** Ends the job without a durable state. */
+    void notSaved(Exception failure) {
+        waiting.close();
+        log(failure);
+        inbox.post(new GroupEvent.StateNotSaved(failure, isForPeer));
+    }
+
+    private void notWritten(Exception failure) {
+        log(failure);
+        inbox.post(new GroupEvent.SnapshotNotWritten(failure));
+    }
+
+    private void log(Exception failure) {
+        boolean isStopped = group.isStopped() || failure instanceof InterruptedIOException;
+        LOGGER.log(isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written"),
+                "snapshot not written group=" + group.id(), failure);
+    }
+
+    private SendableSnapshot write(StateSnapshot state) throws IOException {
+        if (sets == null) {
+            return writeStream(state);
         }
+        return sets.saves == null
+                ? OutgoingFiles.make(sets, state, meters)
+                : requireNonNull(sets.saves.share());
     }
 
     /* If the file only serves a follower, it must leave room for the log. Otherwise the file allows the log to free room. */

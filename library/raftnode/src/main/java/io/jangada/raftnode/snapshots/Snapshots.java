@@ -4,7 +4,6 @@ package io.jangada.raftnode.snapshots;
 import io.jangada.network.Network;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
@@ -19,6 +18,7 @@ import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.AppliedIndex;
@@ -75,6 +75,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
     private final @Nullable FileSets sets;
+    /** Null unless the state is a {@code DirectoryState}. */
+    private final @Nullable Saves saves;
+    private final SaveTiming timing;
     private final Meters meters = new Meters();
     private final IncomingSnapshots incoming;
     private final OutgoingSnapshots outgoing;
@@ -100,22 +103,28 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     /** Whether the last attempt to write a file has failed. */
     private boolean fileFailed;
     private long fileFailedNanos;
+    /** Whether the last attempt to make the state durable has failed. */
+    private boolean stateFailed;
+    /** Whether a transfer has failed to read a snapshot since the state was last made durable. */
+    private boolean readFailed;
     /** The calls that the snapshot in progress serves. */
     private List<GroupEvent.TakeSnapshot> served = List.of();
     /** A snapshot that has begun may be too old for a call, so all new calls share the next one. */
     private List<GroupEvent.TakeSnapshot> waiting = new ArrayList<>();
 
     public Snapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Shared host,
-            @Nullable FileSets sets, boolean isPersistent, AppliedIndex applied, GroupPeers peers,
-            Agreement agreement) {
+            @Nullable FileSets sets, @Nullable Saves saves, boolean isPersistent,
+            AppliedIndex applied, GroupPeers peers, Agreement agreement) {
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
         this.sets = sets;
+        this.saves = saves;
         this.isPersistent = isPersistent;
         this.applied = applied;
         this.peers = peers;
         this.agreement = agreement;
+        timing = new SaveTiming(group);
         slots = host.slots();
         store = host.directory().store();
         fileWork = host.directory().fileWork();
@@ -129,11 +138,15 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public void step(GroupEvent.SnapshotEvent event) {
         switch (event) {
             case GroupEvent.StatePersisted done -> persisted(done.at(), done.isForPeer());
+            case GroupEvent.StateNotSaved failed -> notSaved(failed.failure(), failed.isForPeer());
             case GroupEvent.SnapshotWritten done -> written(done.snapshot(), done.isForPeer());
             case GroupEvent.SnapshotNotWritten(Exception failure) -> notWritten(failure);
             case GroupEvent.SnapshotSent sent -> outgoing.sent(sent);
             case GroupEvent.SnapshotPauseOver over -> outgoing.pauseOver(over);
-            case GroupEvent.SnapshotNotRead failed -> outgoing.notRead(failed);
+            case GroupEvent.SnapshotNotRead failed -> {
+                readFailed = true;
+                outgoing.notRead(failed);
+            }
             case GroupEvent.SnapshotAged aged -> outgoing.aged(aged);
             case GroupEvent.SnapshotReceived received -> {
                 incoming.received(received.snapshot());
@@ -173,17 +186,32 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     @Override
     public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
         Set<Long> members = peers.present();
+        maybeOfferLastSave(members);
         SendableSnapshot newest = outgoing.newest();
         if (newest != null && isEnough(newest.at(), group.status().firstIndex() - 1, members)) {
             List<Member> roster = new ArrayList<>(peers.roster());
             agreement.ofSnapshot()
                     .ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
             return new Snapshot(newest.at().last(), newest.at().confState(),
-                    MemberAddresses.encode(roster,
-                            newest instanceof OutgoingFiles ? Manifest.OFFERED : Bytes.EMPTY));
+                    MemberAddresses.encode(roster, Manifest.offerOf(newest)));
         }
         makeFile();
         throw new SnapshotTemporarilyUnavailableException();
+    }
+
+    /* A new save would hold up this leader's commands. */
+    private void maybeOfferLastSave(Set<Long> members) {
+        if (saves == null || sets == null || outgoing.newest() != null || outgoing.isStreamWanted()
+                || readFailed || writing) {
+            return;
+        }
+        OutgoingFiles last = saves.share();
+        if (last != null && Generations.isPastStart(last.at().last())
+                && isEnough(last.at(), group.status().firstIndex() - 1, members)) {
+            outgoing.replace(last);
+        } else if (last != null) {
+            last.release();
+        }
     }
 
     /*
@@ -222,11 +250,28 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public void applied(long index, boolean logIsFull) {
         boolean isDue = index - countedFrom >= group.config().snapshotCount()
                 || (logIsFull && index > countedFrom);
-        if ((isPersistent || !fileFailed) ? !isDue : !mayRetryFile()) {
+        if (stateFailed ? !mayRetryFile() : !isDue) {
             return;
         }
         countedFrom = index;
-        makeDurable();
+        if (saves == null) {
+            makeDurable();
+        } else if (!busy) {
+            timing.dueIn(0);
+        }
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        if (timing.mayBegin()) {
+            countedFrom = applied.index();
+            makeDurable();
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return !timing.isDue();
     }
 
     /**
@@ -273,12 +318,13 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void begin(boolean isForPeer) {
+        timing.clear();
         served = waiting;
         waiting = new ArrayList<>();
         var job = new SnapshotJob(group, inbox, agreement, store,
                 outgoing.isStreamWanted() ? null : sets, isPersistent, isForPeer, meters,
                 meters.begin(Step.WAITING, 0));
-        slots.take(group.id(), () -> effects.accept(new GroupEffect.TakeState(job)));
+        slots.take(group.id(), () -> effects.accept(new GroupEffect.TakeState(job, job::notSaved)));
     }
 
     /**
@@ -286,6 +332,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
      * machine has its own storage.
      */
     public long stateBytes() {
+        if (saves != null) {
+            return saves.bytes();
+        }
         SendableSnapshot newest = outgoing.newest();
         return isPersistent || newest == null ? 0 : newest.bytes();
     }
@@ -316,20 +365,37 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void notWritten(Exception failure) {
+        if (isPersistent) {
+            writing = false;
+            madeIndex = 0;
+            failed(failure);
+        } else {
+            notSaved(failure, true);
+        }
+    }
+
+    private void notSaved(Exception failure, boolean isForPeer) {
+        writing &= !isForPeer; // Otherwise an earlier job may still write its file.
+        stateFailed = true;
+        if (saves != null) {
+            timing.dueIn(RETRY_NANOS);
+        }
+        failed(failure);
+        end(call -> call.result().completeExceptionally(failure));
+    }
+
+    private void failed(Exception failure) {
         slots.release(group.id());
-        writing = false;
-        madeIndex = isPersistent ? 0 : madeIndex;
         fileFailed = true;
         fileFailedNanos = group.nanos();
         if (!(failure instanceof InterruptedIOException)) { // Otherwise the host is closing.
             effects.accept(new GroupEffect.ReportFailedSnapshot(failure));
         }
-        if (!isPersistent) {
-            end(call -> call.result().completeExceptionally(failure));
-        }
     }
 
     private void durable(AppliedState at, boolean isForPeer) {
+        stateFailed = false;
+        readFailed = false;
         madeIndex = isForPeer ? at.index() : madeIndex;
         effects.accept(new GroupEffect.AfterCore(new GroupEvent.StateDurable(at)));
     }
@@ -365,7 +431,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             inbox.fail(wrongProgram);
             throw new IOException("this member's program cannot read the snapshot", wrongProgram);
         }
-        return incoming.receive(offer, isPersistent && applied.index() > 0);
+        return incoming.receive(offer, isPersistent && (applied.index() > 0 || saves != null),
+                saves != null);
     }
 
     /** Records that the core has accepted the snapshot {@code id}. */
@@ -401,6 +468,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     /** Records that the group has stopped. A snapshot that the next start may need stays on the disk. */
     @Override
     public void stop() {
+        if (saves != null) {
+            saves.close();
+        }
         slots.leave(group.id());
         incoming.stop();
         outgoing.replace(null);

@@ -75,10 +75,16 @@ public final class ApplyHealth {
         return isTooSlow;
     }
 
-    /** Takes the result of a check. A restore and a wait for free space may take any time, so neither counts as a hang. */
-    void checked(GroupEvent.ApplyChecked check, boolean isRestoring, boolean lacksRoom) {
+    /**
+     * Takes the result of a check. A save, a restore and a wait for free space may take any time, so none counts as a hang.
+     *
+     * @param owesSnapshot whether a follower needs this leader's snapshot. The next leader would have to begin that again
+     */
+    void checked(GroupEvent.ApplyChecked check, boolean isRestoring, boolean lacksRoom,
+            boolean owesSnapshot) {
         int callChecks = check.waited().callChecks();
         int threadChecks = check.waited().threadChecks();
+        int saveChecks = check.waited().saveChecks();
         // A hang begins only at a multiple of the limit, so that a call has time to return after such a wait.
         boolean mayBeginHang = callChecks % HANG_CHECKS == 0 && !isRestoring && !lacksRoom;
         if (callChecks >= HANG_CHECKS && (mayBeginHang || byChecks == ApplyState.HANGS)) {
@@ -87,8 +93,12 @@ public final class ApplyHealth {
             byChecks = ApplyState.STARVED;
         } else if (threadChecks >= STALL_CHECKS) {
             byChecks = ApplyState.BLOCKED;
+        } else if (saveChecks >= PATIENCE_CHECKS && !owesSnapshot) {
+            byChecks = ApplyState.IN_LONG_SAVE;
         } else {
-            byChecks = callChecks >= STALL_CHECKS ? ApplyState.IN_LONG_CALL : ApplyState.KEEPS_UP;
+            byChecks = Math.max(callChecks, saveChecks) >= STALL_CHECKS
+                    ? ApplyState.IN_LONG_CALL
+                    : ApplyState.KEEPS_UP;
         }
     }
 }

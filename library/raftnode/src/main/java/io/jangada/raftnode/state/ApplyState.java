@@ -9,6 +9,8 @@ public enum ApplyState {
     LAGS,
     /** A call has made no progress for a second. */
     IN_LONG_CALL,
+    /** A save has run for five seconds, and no follower waits for a snapshot of this member. */
+    IN_LONG_SAVE,
     /** No apply thread has been free for a second. */
     BLOCKED,
     /** No apply thread has been free for five seconds, on a host with several groups. */
@@ -28,6 +30,6 @@ public enum ApplyState {
 
     /** Whether a leader in this state hands over to any member that can serve. */
     public boolean mustNotLead() {
-        return this == STARVED || this == HANGS;
+        return this == IN_LONG_SAVE || this == STARVED || this == HANGS;
     }
 }

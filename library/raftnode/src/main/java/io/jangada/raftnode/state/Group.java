@@ -7,6 +7,7 @@ import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
@@ -231,8 +232,16 @@ public final class Group {
     }
 
     public void applyChecked(GroupEvent.ApplyChecked check, boolean isRestoring) {
-        apply.checked(check, isRestoring, status.lacksRoom());
+        apply.checked(check, isRestoring, status.lacksRoom(),
+                check.waited().saveChecks() > 0 && owesSnapshot());
         publish();
+    }
+
+    private boolean owesSnapshot() {
+        return core.status().progress().entrySet().stream()
+                .anyMatch(peer -> health.isReachable(peer.getKey())
+                        && (peer.getValue().state() == ProgressState.SNAPSHOT
+                                || peer.getValue().next() < firstIndex));
     }
 
     /** Records that this leader has refused a proposal at {@code RaftConfig.maxUncommittedBytes}. */

@@ -65,7 +65,8 @@ public sealed interface GroupEffect {
     record MakeStateDurable() implements GroupEffect {}
 
     /** Take the state on the apply loop, and give it to {@code job} in the background. */
-    record TakeState(Consumer<StateSnapshot> job) implements GroupEffect {}
+    record TakeState(Consumer<StateSnapshot> job,
+            Consumer<Exception> failed) implements GroupEffect {}
 
     /** Tell the log and the observers that the state could not be written. */
     record ReportFailedSnapshot(Exception failure) implements GroupEffect {}

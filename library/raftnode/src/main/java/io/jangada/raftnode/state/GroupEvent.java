@@ -291,6 +291,9 @@ public sealed interface GroupEvent {
     /** The state machine has made its own storage durable. */
     record StatePersisted(AppliedState at, boolean isForPeer) implements SnapshotEvent {}
 
+    /** The state machine has given no state to make durable, and may be asked again. */
+    record StateNotSaved(Exception failure, boolean isForPeer) implements SnapshotEvent {}
+
     record SnapshotWritten(SendableSnapshot snapshot, boolean isForPeer) implements SnapshotEvent {}
 
     record SnapshotNotWritten(Exception failure) implements SnapshotEvent {}

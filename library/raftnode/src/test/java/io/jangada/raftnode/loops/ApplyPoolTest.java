@@ -24,7 +24,7 @@ final class ApplyPoolTest {
         try (ThreadEventLoops loops = new ThreadEventLoops()) {
             ApplyPool pool = new ApplyPool(loops, 1, 3, () -> 8, failures::add);
             for (int group = 0; group < 8; group++) {
-                ApplyLoop loop = pool.newLoop(() -> false, failures::add);
+                ApplyLoop loop = pool.newLoop(() -> false, failures::add, false);
                 List<Integer> own = new ArrayList<>();
                 seen.add(own);
                 numbers.forEach(number -> loop.execute(number % 500 == 0
@@ -48,7 +48,7 @@ final class ApplyPoolTest {
         int[] running = {0};
         List<Integer> atOnce = new ArrayList<>();
         for (int group = 0; group < 5; group++) {
-            ApplyLoop loop = pool.newLoop(() -> false, failures::add);
+            ApplyLoop loop = pool.newLoop(() -> false, failures::add, false);
             loop.execute(() -> loop.restoreAside(() -> {
                 atOnce.add(++running[0]);
                 loops.runFor(Duration.ofSeconds(1));
@@ -65,7 +65,7 @@ final class ApplyPoolTest {
     void aFullHeapInARestoreStopsTheHostBeforeTheNextTask() {
         VirtualEventLoops loops = new VirtualEventLoops();
         ApplyPool pool = new ApplyPool(loops, 1, 2, () -> 1, failures::add);
-        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), ignored -> {});
+        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), ignored -> {}, false);
         List<String> ran = new ArrayList<>();
         loop.execute(() -> loop.restoreAside(() -> {
             throw new OutOfMemoryError();

@@ -32,7 +32,8 @@ class FilesReceiverTest {
             new Manifest.Item("MANIFEST-000005", 9, 0xe3069283), empty("z"));
 
     private final MemoryDisk disk = new MemoryDisk();
-    private final FileSets sets = new FileSets(disk, DIRECTORY, 7, 1, Runnable::run, 0);
+    private final FileSets sets = new FileSets(disk, DIRECTORY.resolve("1.files"), 7, 1,
+            Runnable::run, 0, null);
 
     @Test
     void aTransferMayBreakAfterEachByte() throws IOException {

@@ -25,7 +25,7 @@ class ReleasedManifestTest {
     @Test
     void aManifestKeepsItsBytes() throws IOException {
         assertThat(HexFormat.of().formatHex(MANIFEST.encode().toByteArray())).isEqualTo(RELEASED);
-        assertThat(Manifest.decode(HexFormat.of().parseHex(RELEASED))).isEqualTo(MANIFEST);
+        assertThat(Manifest.decode(HexFormat.of().parseHex(RELEASED), false)).isEqualTo(MANIFEST);
     }
 
     @Test

@@ -1,0 +1,172 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.raftnode.DirectoryGroup.Peer;
+import io.jangada.wal.disk.DiskCall;
+import io.jangada.wal.disk.DiskError;
+import io.jangada.wal.disk.DiskFault;
+import io.jangada.wal.disk.DiskFaults;
+import io.jangada.wal.disk.FileDisk;
+import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The save of a {@link DirectoryState} fails, is damaged, or meets a crash. */
+class DirectoryFaultsTest {
+    /** {@code -Djangada.scale=full} tries each step. */
+    private static final int STRIDE = "full".equals(System.getProperty("jangada.scale")) ? 1 : 6;
+
+    private final Path home;
+
+    DirectoryFaultsTest(@TempDir Path home) {
+        this.home = home;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checked", "unchecked", "error", "symbolic", "control character"})
+    void aFailedSaveIsReportedAndRetried(String fault) throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            only.state.afterSave = directory -> {
+                switch (fault) {
+                    case "checked" -> throw new InterruptedIOException(fault);
+                    case "unchecked" -> throw new IllegalStateException(fault);
+                    case "error" -> throw new UnsatisfiedLinkError(fault);
+                    case "symbolic" -> Files.createSymbolicLink(directory.resolve("link"), home);
+                    default -> Files.createFile(directory.resolve("a\nb"));
+                }
+            };
+            assertThatThrownBy(only::save).hasStackTraceContaining(fault);
+            group.write("b");
+            assertThat(only.failures).hasSize(1);
+            assertThat(only.node().status().firstIndex()).isEqualTo(2);
+            assertThat(only.saves()).hasSize(1);
+
+            only.state.afterSave = ignored -> {};
+            group.pass(9);
+            assertThat(only.state.saveCount).isOne();
+            group.await(() -> only.node().status().firstIndex() > 2);
+            only.restart();
+            group.assertAllHave("a", "b");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAFailedFsyncStopsTheGroup(boolean isFsync) throws IOException {
+        try (var group = new DirectoryGroup(home, 1, MemoryDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            only.memory().faults((call, path) -> call == (isFsync ? DiskCall.FORCE : DiskCall.WRITE)
+                    && path.toString().endsWith(isFsync ? ".lines" : ".draft")
+                            ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
+                            : Optional.empty());
+            assertThatThrownBy(only::save).isInstanceOf(CompletionException.class);
+            assertThat(only.node().status().stopped()).isEqualTo(isFsync);
+            only.memory().faults(DiskFaults.NONE);
+            only.crashAndStart(Tear.LOSE_ALL);
+            group.assertAllHave("a");
+        }
+    }
+
+    @Test
+    void aDamagedSaveIsNotSentButReplaced() throws IOException {
+        try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+            group.leaveBehind("a");
+            damage(group.leader());
+            group.assertAllHave("a");
+            assertThat(group.leader().state.saveCount).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aDamagedSaveIsNotLoadedAndTheAdviceKeepsAllWrites() throws IOException {
+        try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+            Peer damaged = group.leader();
+            group.write("a");
+            damaged.save();
+            group.write("b");
+            damage(damaged);
+            assertThatThrownBy(damaged::restart).hasMessageContainingAll(LineFile.NAME,
+                    "discard the group");
+            assertThat(damaged.state.lines()).containsExactly("a", "b");
+
+            group.write("c");
+            damaged.host().discard(1);
+            damaged.start = GroupStart.JOIN;
+            damaged.start();
+            group.assertAllHave("a", "b", "c");
+        }
+    }
+
+    @Test
+    void aSaveThatMissesItsManifestIsKeptUntilThatIsBack() throws IOException {
+        try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+            Peer peer = group.leader();
+            group.write("a");
+            group.pass(1);
+            peer.save();
+            group.peers.forEach(Peer::stop);
+            MemoryDisk before = peer.memory().copy();
+            Path manifest = Path.of(peer.saves().getFirst() + ".manifest");
+            peer.memory().vanish(manifest);
+            for (int start = 0; start < 8; start++) { // Each one raises the number of the empty save.
+                peer.restart();
+            }
+
+            peer.memory().putBack(manifest, before);
+            peer.restart();
+
+            assertThat(peer.state.lines()).containsExactly("a");
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPowerLossAtAnyStepOfATransferALoadOrASaveLosesNothing(boolean keepsUnforced)
+            throws IOException {
+        boolean hasCrashed = true;
+        for (int step = keepsUnforced ? STRIDE : 1; hasCrashed; step += STRIDE) {
+            try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+                Peer peer = group.leaveBehind("a");
+                peer.memory().crashAt(peer.memory().operations() + step);
+                group.hub.heal();
+                group.pass(2);
+                group.write("b");
+                group.pass(1);
+                group.await(peer.node().takeSnapshot()::isDone);
+                group.write("c");
+                hasCrashed = peer.memory().isCrashed();
+                assertThat(hasCrashed || step > 30).isTrue();
+                peer.memory().crashAt(Long.MAX_VALUE);
+                try (LogLines log = new LogLines()) {
+                    peer.crashAndStart(keepsUnforced ? Tear.KEEP_ALL : Tear.LOSE_ALL);
+                    assertThat(log.beginningWith("group 1:")).as("losses at step " + step)
+                            .isEmpty();
+                }
+                group.assertAllHave("a", "b", "c");
+                assertThat(peer.saves()).hasSize(1);
+            }
+        }
+    }
+
+    private static void damage(Peer peer) throws IOException {
+        peer.memory().flipBit(peer.saves().getFirst().resolve("state").resolve(LineFile.NAME), 0,
+                0);
+    }
+}

@@ -1,0 +1,76 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** Lines in a file that only grows. A save links that file, and a load moves it. So a command that is applied twice shows. */
+final class LineFile implements DirectoryState<Integer> {
+    static final String NAME = "a b/-c=%d/NUL.lines";
+
+    interface Hook {
+        void run(Path directory) throws Exception;
+    }
+
+    final Path file;
+    Hook afterSave = ignored -> {};
+    int saveCount;
+    boolean isComparable;
+
+    LineFile(Path file) {
+        this.file = file;
+    }
+
+    @Override
+    public Integer apply(Bytes command) throws IOException {
+        Files.writeString(file, command.toUtf8() + "\n", StandardOpenOption.APPEND);
+        if (command.toUtf8().equals("fail")) {
+            throw new IOException("as asked");
+        }
+        return lines().size();
+    }
+
+    @Override
+    public void save(Path directory) throws Exception {
+        saveCount++;
+        link(directory);
+        afterSave.run(directory);
+    }
+
+    void link(Path directory) throws IOException {
+        Files.createDirectories(directory.resolve(NAME).resolveSibling("empty"));
+        Files.createLink(directory.resolve(NAME), file);
+    }
+
+    @Override
+    public void load(Path directory) throws IOException {
+        Files.deleteIfExists(file);
+        if (Files.exists(directory.resolve(NAME))) {
+            assertThat(directory.resolve(NAME).resolveSibling("empty")).isEmptyDirectory();
+            Files.move(directory.resolve(NAME), file);
+        } else {
+            assertThat(directory).isEmptyDirectory();
+            Files.createFile(file);
+        }
+    }
+
+    @Override
+    public boolean isComparable() {
+        return isComparable;
+    }
+
+    List<String> lines() {
+        try {
+            return Files.exists(file) ? Files.readAllLines(file) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
