@@ -28,6 +28,7 @@ class PagesTest {
         "docs/library/state-machine-faults.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/disasters.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/state-on-disk.md, etcd/server/src/test/java/io/jangada/examples/RocksCounter.java",
+        "docs/library/directory-state.md, etcd/server/src/test/java/io/jangada/examples/CheckpointCounter.java",
         "docs/library/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
         "docs/library/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
     void everyBlockOnThePageIsInTheTest(String page, String source) throws IOException {
