@@ -3,16 +3,17 @@ package example;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.DirectoryState;
+import io.jangada.raftnode.DirectoryStateMachine;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryState;
-import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,7 +24,7 @@ final class JangadaCounter implements Counter {
     private final RaftHost host;
     private final RaftNode<Long> node;
 
-    private static final class Sum implements MemoryState<Long> {
+    private static final class Sum implements DirectoryState<Long> {
         private long sum;
 
         @Override
@@ -33,13 +34,14 @@ final class JangadaCounter implements Counter {
         }
 
         @Override
-        public Bytes save() {
-            return Bytes.utf8(Long.toString(sum));
+        public void save(Path directory) throws IOException {
+            Files.writeString(directory.resolve("sum"), Long.toString(sum));
         }
 
         @Override
-        public void load(Bytes saved) {
-            sum = Long.parseLong(saved.toUtf8());
+        public void load(Path directory) throws IOException {
+            Path file = directory.resolve("sum"); // A new group loads an empty directory.
+            sum = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
         }
     }
 
@@ -49,7 +51,7 @@ final class JangadaCounter implements Counter {
         Member self = members.get(position);
         host = RaftHost.builder(7, self.id(), directory).listen(self.addresses()).open();
         node = host.start(GroupConfig.builder(1, GroupStart.NEW, members).snapshotCount(2).build(),
-                new MemoryStateMachine<>(state));
+                new DirectoryStateMachine<>(state));
     }
 
     @Override
@@ -63,7 +65,8 @@ final class JangadaCounter implements Counter {
 
     @Override
     public long sum() throws IOException {
-        QueryResult<Long> result = node.<Long>read(Consistency.LINEARIZABLE, () -> state.sum).join();
+        QueryResult<Long> result = node.<Long>read(Consistency.LINEARIZABLE, () -> state.sum)
+                .join();
         if (result instanceof QueryResult.Answered<Long> answered) {
             return answered.value();
         }
