@@ -3,10 +3,10 @@ package io.jangada.raftnode;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
-import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsManagers;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -34,7 +35,7 @@ public final class RaftHostBuilder {
     private Path snapshotDirectory;
     private List<HostPort> listen = List.of();
     private @Nullable Network network;
-    private @Nullable TlsSource peerTls;
+    private HostSettings.@Nullable Tls peerTls;
     private Compression peerCompression = Compression.NONE;
     private long snapshotBytesPerSecondMax;
     private Disk disk = new FileDisk();
@@ -84,13 +85,16 @@ public final class RaftHostBuilder {
             System.getLogger(RaftHostBuilder.class.getName()).log(Level.WARNING, "peerTls is null,"
                     + " so connections to peers are not encrypted: pass a PeerTls, or omit the call");
         }
-        peerTls = value == null ? null : new TlsSource.Files(value);
+        peerTls = value == null
+                ? null
+                : blocking -> TlsContexts.open(value, blocking, InstantSource.system());
         return this;
     }
 
     /** Like {@link #peerTls}, with Java's key stores or key managers. The later of the two calls counts. */
     public RaftHostBuilder mutualTls(TlsManagers value) {
-        peerTls = new TlsSource.Managers(Objects.requireNonNull(value, "mutualTls"));
+        Objects.requireNonNull(value, "mutualTls");
+        peerTls = blocking -> TlsContexts.open(value, blocking);
         return this;
     }
 

@@ -7,7 +7,6 @@ import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.Frames;
 import io.jangada.client.internal.IoThreads;
 import io.jangada.network.HostPort;
-import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsManagers;
@@ -18,6 +17,8 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionAnswer;
 import java.io.IOException;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +90,17 @@ public final class ClientService implements AutoCloseable {
     public static final class Builder {
         private final RaftHost host;
         private final HostPort listen;
-        private @Nullable TlsSource tls;
+        private @Nullable Tls tls;
+        private boolean demandsCertificates;
         private @Nullable AdminAccess admin;
         private @Nullable Function<Member, HostPort> addresses;
         private int messageBytesMax = 1 << 20;
         private int connectionsMax = 1_024;
         private int openCallsMax = 16_384;
+
+        private interface Tls {
+            TlsContexts open(Executor blocking) throws IOException;
+        }
 
         private Builder(RaftHost host, HostPort listen) {
             this.host = host;
@@ -113,13 +119,16 @@ public final class ClientService implements AutoCloseable {
 
         /** Accepts only TLS; by default, only plain TCP. With {@link PeerTls#mutual}, each client needs a certificate. */
         public Builder tls(PeerTls value) {
-            tls = new TlsSource.Files(requireNonNull(value, "tls"));
+            demandsCertificates = requireNonNull(value, "tls").trust().provesDialers();
+            tls = blocking -> TlsContexts.open(value, blocking, InstantSource.system());
             return this;
         }
 
         /** Like {@link #tls}, with Java's key stores or key managers. Each client needs a certificate. The later of the two calls counts. */
         public Builder mutualTls(TlsManagers value) {
-            tls = new TlsSource.Managers(requireNonNull(value, "mutualTls"));
+            requireNonNull(value, "mutualTls");
+            demandsCertificates = true;
+            tls = blocking -> TlsContexts.open(value, blocking);
             return this;
         }
 
@@ -156,7 +165,7 @@ public final class ClientService implements AutoCloseable {
          */
         public ClientService open() throws IOException {
             if (admin != null && admin.needsCertificates()
-                    && (tls == null || !tls.provesDialers())) {
+                    && !demandsCertificates) {
                 throw new IllegalArgumentException(
                         "admin names certificates, but the service demands none: call tls with PeerTls.mutual");
             }

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.network.Network;
-import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
 import io.jangada.network.tcp.TcpNetwork;
@@ -49,7 +48,7 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
     private static TcpOptions options(HostSettings.Transport from, Executor background)
             throws IOException {
         TcpOptions options = TcpOptions.PLAIN.withCompression(from.compression());
-        TlsSource tls = from.tls();
+        HostSettings.Tls tls = from.tls();
         return tls == null
                 ? options
                 : options.withTls(tls.open(background));

@@ -3,9 +3,9 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
-import io.jangada.network.internal.TlsSource;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
+import io.jangada.network.tls.TlsContexts;
 import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
@@ -18,8 +18,10 @@ import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +33,13 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
         boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
     public record Transport(@Nullable Network plugged, List<HostPort> listen,
-            @Nullable TlsSource tls,
+            @Nullable Tls tls,
             Compression compression, TcpLimits limits) {}
+
+    /** Creates the TLS contexts, from files or from managers. Blocks. */
+    public interface Tls {
+        TlsContexts open(Executor blocking) throws IOException;
+    }
 
     long clusterId() {
         return identity.clusterId();
