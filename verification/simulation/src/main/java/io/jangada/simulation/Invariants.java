@@ -319,6 +319,7 @@ final class Invariants implements WatchedMachine.Listener {
     void forgot(long member, boolean byDamage) {
         messageChecks.oldPromises().lost(member, byDamage);
         messageChecks.dataLosses().replaced(member);
+        laggards.forgot(member);
         lost.merge(member, acknowledged.getOrDefault(member, EntryId.ZERO), Invariants::later);
         terms.remove(member);
         promisedTerms.remove(member);

@@ -108,6 +108,11 @@ final class Laggards {
         }
     }
 
+    /** Records that {@code member} no longer has the entries that it has acknowledged. */
+    void forgot(long member) {
+        ways.keySet().removeIf(by -> by.member() == member);
+    }
+
     private boolean mustKeepLog(long leader, long member) {
         return !limits.isDiskSmall() && !view.hadDiskFault(leader) && !view.hadDiskFault(member);
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** Plays scripts in a {@link World} without clients or random faults. Unlike those of a {@link ScriptedCluster}, its members are servers. */
@@ -42,9 +43,14 @@ final class ScriptedWorld {
 
     /** As {@link #run}, with four hosts that have shards, and that replace a leader at once if it is gone. The checks allow for partitions. */
     static void runShards(Script script) {
+        runShards(any -> true, script);
+    }
+
+    /** As {@link #runShards(Script)}, in a scenario that {@code fits}. */
+    static void runShards(Predicate<Scenario> fits, Script script) {
         World world = world(
                 LongStream.iterate(Shards.FIRST_SEED + SEED, seed -> seed + 1).filter(Shards::exist)
-                        .mapToObj(seed -> scenario(seed, 4))
+                        .mapToObj(seed -> scenario(seed, 4)).filter(fits)
                         .filter(one -> one.options().preVote() && !one.options().leaseReads())
                         .findFirst().orElseThrow().withFaults(Set.of(Fault.PARTITION)));
         world.sitVoters();

@@ -581,4 +581,45 @@ class SimulatorScenariosTest {
                 .setLeaseCheckpoint(LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint))
                 .build();
     }
+
+    /**
+     * A shard leaves a host, and moves back in the same term. The host has destroyed its log, so it rightly gets a snapshot. The simulator
+     * must not expect the leader to keep the entries after its old acknowledgement.
+     */
+    @Test
+    void shardThatMovesBackMayNeedASnapshot() {
+        Predicate<Scenario> cutsForMemory = one -> one.options()
+                .catchUpEntries() >= LogLimits.LONG_LOG_ENTRIES && LogLimits.areSmall(one.seed())
+                && !LogLimits.of(one).isDiskSmall();
+        runShards(cutsForMemory, world -> {
+            world.begin();
+            new ShardOperator(world).begin();
+            await(world, "the shards settle", world.shards()::areSettled);
+            Shard shard = shardOfThree(world);
+            List<Long> hosts = shard.placement().hosts();
+            long leader = shard.leader().orElseThrow().id();
+            long home = hosts.stream().filter(host -> host != leader).findFirst().orElseThrow();
+            long free = world.shards().hosts().stream().filter(host -> !hosts.contains(host))
+                    .findFirst().orElseThrow();
+
+            move(world, shard, home, free);
+            long had = shard.status(leader).orElseThrow().last().index();
+            ShardCalls calls = new ShardCalls(world);
+            while (shard.status(leader).orElseThrow().firstIndex() <= had + 1) {
+                calls.write(shard, shard.leader().orElseThrow());
+                world.runUntil(() -> false, Duration.ofMillis(10));
+            }
+            move(world, shard, free, home);
+        });
+    }
+
+    private static void move(World world, Shard shard, long from, long to) {
+        shard.placement().beginMove(to);
+        CompletableFuture<ChangeResult> move = shard.leader().orElseThrow().node().membership()
+                .move(from, new Member(to, List.of()), Duration.ofSeconds(10));
+        await(world, "the move ends", move::isDone);
+        assertThat(move.join()).isInstanceOf(ChangeResult.Done.class);
+        shard.placement().endMove(from);
+        await(world, "the shard settles", shard::isSettled);
+    }
 }
