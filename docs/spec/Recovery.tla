@@ -242,13 +242,13 @@ Confirm(p, m) ==
     /\ unaware' = [unaware EXCEPT ![m] = @ \ {p}]
     /\ UNCHANGED <<disk, volatile, copy, calm, faults, lostIn, drawn, changes, committed>>
 
-(* The leader makes a member that has lost data a learner, and a voter again once it has caught up. *)
+(* The leader makes a member that has lost data a learner, and a voter again once it has caught up. An only voter leaves it a learner. *)
 \* Class: Rejoin
 Rejoin(l, m) ==
     /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l \notin unaware[m] \cup {m} /\ ~Promotes(disk[l].log, applied[l], m)
     /\ IF m \in Voters(l)
        THEN Propose(l, Voters(l) \ {m}, 0)
-       ELSE disk[m].log = disk[l].log /\ Propose(l, Voters(l) \cup {m}, drawn[m])
+       ELSE disk[m].log = disk[l].log /\ Propose(l, IF Voters(l) = {l} THEN {l} ELSE Voters(l) \cup {m}, drawn[m])
     /\ UNCHANGED <<volatile, world, changes, committed>>
 
 ------------------------------------------------------------------------------------------------------------------------------------------
