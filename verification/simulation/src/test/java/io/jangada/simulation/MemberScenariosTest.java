@@ -16,6 +16,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
@@ -390,5 +391,36 @@ class MemberScenariosTest {
         cluster.resumeApplyLoop(1);
         cluster.runMillis(500);
         assertThat(calls).map(cluster::result).hasOnlyElementsOfType(ProposalResult.Applied.class);
+    }
+
+    /**
+     * Member 2 loses its disk, and voter 3 is removed during the repair. Member 1 commits the end of the repair alone, and restarts before
+     * member 2 has that entry. If the entry made member 2 a voter, member 1 would need a vote that member 2 may never give.
+     */
+    @Test
+    void onlyVoterDoesNotDependOnTheMemberThatItRepairs() throws IOException {
+        cluster.bootstrap(3);
+        cluster.elect(1);
+        cluster.wipe(2);
+        cluster.await("member 2 is a learner",
+                () -> cluster.status(1).confState().learners().contains(2L));
+        cluster.isolate(2);
+        assertThat(cluster.result(cluster.node(1).membership().remove(3)))
+                .isInstanceOf(ChangeResult.Done.class);
+        long last = cluster.status(1).last().index();
+        cluster.heal();
+        cluster.drop(parcel -> parcel.to() == 2
+                && parcel.message().orElse(null) instanceof Message.AppendRequest append
+                && append.previous().index() + append.entries().size() > last);
+        cluster.await("the repair is applied", () -> cluster.status(1).applied() > last);
+        cluster.runMillis(100);
+
+        cluster.restart(1);
+        cluster.heal();
+
+        cluster.awaitRightToVote(2);
+        assertThat(cluster.result(cluster.node(1).membership().promote(2)))
+                .isInstanceOf(ChangeResult.Done.class);
+        cluster.write(2, "a");
     }
 }

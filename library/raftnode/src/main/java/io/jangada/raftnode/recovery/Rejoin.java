@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>It resets the member's progress, and probes how much of the log the member still has.
  * <li>It makes the member a learner, if the other voters can form a quorum without it.
- * <li>Once the member has caught up, it gives the member its former role. This change carries the token of the loss.
+ * <li>Once the member has caught up, it gives the member its former role. This change carries the token of the loss. An only voter
+ *     leaves the member a learner.
  * <li>If the member still reports the loss 5 s later, it repeats the token in a change that changes nothing. The member may have got its
  *     role from a snapshot, which has no token.
  * </ol>
@@ -187,9 +188,18 @@ public final class Rejoin {
 
     /** Proposes the change with the token, if the peer has caught up. */
     public void maybeRejoin(GroupEvent.RejoinDue due) {
-        if (hasCaughtUp(due.peer(), group.core().status()) && mayChange()) {
-            change(due.peer(), due.type(), context(due.token()));
+        if (!hasCaughtUp(due.peer(), group.core().status()) || !mayChange()) {
+            return;
         }
+        ConfChangeType type = due.type();
+        // As the second of two voters, the peer must vote in each election. But it needs a leader to learn that it may.
+        if (type == ConfChangeType.ADD_NODE && group.status().confState().voters().size() == 1) {
+            type = ConfChangeType.ADD_LEARNER_NODE;
+            LOGGER.log(group.level(Level.WARNING, "a repaired member stays a learner"),
+                    "a repaired member stays a learner, because only one voter is left: promote it group={0,number,#} member={1}",
+                    group.id(), Long.toHexString(due.peer()));
+        }
+        change(due.peer(), type, context(due.token()));
     }
 
     private static boolean hasCaughtUp(long peer, Status status) {
