@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.remote.internal.reader.Calls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

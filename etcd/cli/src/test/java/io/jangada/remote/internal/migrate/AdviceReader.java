@@ -3,6 +3,7 @@ package io.jangada.remote.internal.migrate;
 
 import io.grpc.Deadline;
 import io.jangada.harness.Polling;
+import io.jangada.remote.internal.reader.Calls;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.common.collect.Sets;
 import io.grpc.StatusRuntimeException;
+import io.jangada.remote.internal.reader.Side;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -14,6 +14,8 @@ import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.reader.LeaseReader;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +57,7 @@ class MistakesIT extends TwoClusters {
         assertThat(follower.fails()).contains("state: " + state);
         assertThat(jangada.keys()).isEqualTo(before);
         assertThat(jangada.side().compactRevision()).isOne();
-        assertThat(Leases.ids(jangada.side())).containsExactly(7L);
+        assertThat(LeaseReader.ids(jangada.side())).containsExactly(7L);
         run("switch", etcd).fails();
         run("switch --force", etcd).succeeds();
         assertRefuses(etcd, "corrupt cluster");

@@ -8,6 +8,8 @@ import io.jangada.cli.client.TestClients;
 import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Side;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -30,6 +30,7 @@ import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
 import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.Restoration;
 import io.jangada.server.backup.RevisionBump;

@@ -14,6 +14,7 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RequestOp;
+import io.jangada.remote.internal.reader.Calls;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.remote.internal.reader.LeaseReader;
+import io.jangada.remote.internal.reader.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,7 +127,7 @@ class WayBackIT extends TwoClusters {
         MoveCommand follower = command("follow", jangada).start();
         grant(etcd, 7, 2);
 
-        await(follower, () -> Leases.ids(etcd.side()).isEmpty());
+        await(follower, () -> LeaseReader.ids(etcd.side()).isEmpty());
     }
 
     @Test

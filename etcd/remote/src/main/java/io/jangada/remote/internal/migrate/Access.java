@@ -6,6 +6,8 @@ import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.apply.internal.Fences;
 import java.util.List;
 

@@ -14,6 +14,7 @@ import io.jangada.api.internal.StandbyRecord;
 import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Side;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -28,8 +29,6 @@ import java.util.regex.Pattern;
  * after it. One more role, the <em>mark</em>, has the source's cluster ID and endpoints in its name. A key would cost a revision.
  */
 final class EtcdGuard {
-    /** Nothing limits this role. */
-    static final String ROOT = "root";
 
     private static final String TWIN = "jangada-read-only:";
     private static final String MARK = "jangada-follows:";
@@ -75,7 +74,7 @@ final class EtcdGuard {
                         + GoText.quoted(role.getName())
                         + ", but a move to etcd needs such names for itself: give that role another name");
             }
-            if (!name.equals(ROOT) && !readOnly(role).equals(role)) {
+            if (!name.equals(Side.ROOT) && !readOnly(role).equals(role)) {
                 writers.add(name);
                 guarded.addRoles(
                         readOnly(role).toBuilder().setName(ByteString.copyFromUtf8(TWIN + name)));
@@ -125,7 +124,7 @@ final class EtcdGuard {
         Users.Builder wanted = Users.newBuilder();
         for (Role role : ofSource.getRolesList()) {
             String name = role.getName().toStringUtf8();
-            if (!name.equals(ROOT) && names.contains(name)) {
+            if (!name.equals(Side.ROOT) && names.contains(name)) {
                 Role found = etcd.role(name);
                 present.addRoles(found);
                 wanted.addRoles(role.toBuilder().addAllKeyPermission(found.getKeyPermissionList()));
@@ -136,7 +135,7 @@ final class EtcdGuard {
 
     /** Whether {@code etcd} has roles besides root, and none of them can write. */
     static boolean lacksWriters(Side etcd) {
-        List<Role> roles = etcd.roleNames().stream().filter(name -> !name.equals(ROOT))
+        List<Role> roles = etcd.roleNames().stream().filter(name -> !name.equals(Side.ROOT))
                 .map(etcd::role).toList();
         return !roles.isEmpty() && roles.stream().allMatch(role -> readOnly(role).equals(role));
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.remote.internal.reader.Side;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

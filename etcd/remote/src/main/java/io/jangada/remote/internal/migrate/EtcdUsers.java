@@ -22,6 +22,8 @@ import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthUserRevokeRoleRequest;
 import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.NeedsSnapshot;
+import io.jangada.remote.internal.reader.Side;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;

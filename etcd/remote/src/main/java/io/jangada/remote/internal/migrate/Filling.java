@@ -13,6 +13,8 @@ import io.jangada.api.internal.StandbyState;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.error.EtcdError;
 import java.io.IOException;

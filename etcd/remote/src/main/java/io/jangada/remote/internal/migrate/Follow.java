@@ -2,8 +2,12 @@
 package io.jangada.remote.internal.migrate;
 
 import io.grpc.Deadline;
-import io.jangada.remote.internal.migrate.Changes.Revision;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Changes;
+import io.jangada.remote.internal.reader.Changes.Revision;
+import io.jangada.remote.internal.reader.NeedsSnapshot;
+import io.jangada.remote.internal.reader.Retries;
 import io.jangada.server.apply.internal.Fences;
 import java.time.Duration;
 import java.util.List;
@@ -166,14 +170,7 @@ public final class Follow {
     }
 
     private Changes watchAgain() {
-        // Before etcd 3.4.34 and 3.5.16, a watch from the compact revision lacks that revision's deletions.
-        if (move.source().compactRevision() > revision) {
-            throw Changes.compacted("source", revision + 1);
-        }
-        long lag = move.source().revision() - revision;
-        if (lag > Changes.LAG_MAX && !move.source().isJangada()) {
-            throw new NeedsSnapshot("the target is " + lag + " revisions behind");
-        }
+        Changes.requireReachable(move.source(), revision, "target");
         return watchAfter(revision);
     }
 

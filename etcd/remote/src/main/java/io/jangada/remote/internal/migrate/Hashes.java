@@ -6,6 +6,8 @@ import io.jangada.api.etcd.HashKVRequest;
 import io.jangada.api.etcd.HashKVResponse;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,6 +6,10 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.internal.StandbyRecord;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Changes;
+import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.UserReader;
 import java.util.Optional;
 import java.util.Set;
 

@@ -3,12 +3,10 @@ package io.jangada.remote.internal.migrate;
 
 import com.google.common.collect.Sets;
 import io.jangada.api.etcd.LeaseGrantRequest;
-import io.jangada.api.etcd.LeaseGrpc;
-import io.jangada.api.etcd.LeaseLeasesRequest;
-import io.jangada.api.etcd.LeaseStatus;
-import io.jangada.api.etcd.LeaseTimeToLiveRequest;
-import io.jangada.remote.internal.migrate.Changes.Revision;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Changes.Revision;
+import io.jangada.remote.internal.reader.LeaseReader;
+import io.jangada.remote.internal.reader.Side;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,25 +42,13 @@ final class Leases {
     }
 
     private static void read(Side side, Map<Long, Long> known) {
-        Set<Long> ids = ids(side);
+        Set<Long> ids = LeaseReader.ids(side);
         known.keySet().retainAll(ids);
         readTtls(side, ids, known);
     }
 
     private static void readTtls(Side side, Set<Long> ids, Map<Long, Long> known) {
-        LeaseGrpc.LeaseFutureStub leases = LeaseGrpc.newFutureStub(side.channel());
-        Calls.forEach(List.copyOf(Sets.difference(ids, known.keySet())),
-                id -> leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build()),
-                answer -> Optional.of(Calls.await(answer))
-                        .filter(lease -> lease.getGrantedTTL() > 0)
-                        .ifPresent(lease -> known.put(lease.getID(), lease.getGrantedTTL())));
-    }
-
-    static Set<Long> ids(Side side) {
-        side.revision(); // etcd lists what its member has applied.
-        return LeaseGrpc.newBlockingStub(side.channel())
-                .leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
-                .map(LeaseStatus::getID).collect(Collectors.toSet());
+        known.putAll(LeaseReader.ttls(side, Sets.difference(ids, known.keySet())));
     }
 
     /** Grants the leases that the keys of {@code revisions} need. */

@@ -4,6 +4,8 @@ package io.jangada.remote.internal.migrate;
 import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Side;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

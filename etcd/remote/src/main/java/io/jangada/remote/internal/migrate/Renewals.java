@@ -13,6 +13,9 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.MoveLeaderRequest;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.LeaseReader;
+import io.jangada.remote.internal.reader.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +56,7 @@ final class Renewals implements Runnable {
 
     /** Gives each lease its full time, and returns their number. */
     static int renewAll(Side side) {
-        return new Renewals(side).renew(List.copyOf(Leases.ids(side)));
+        return new Renewals(side).renew(List.copyOf(LeaseReader.ids(side)));
     }
 
     /** Sets whether to renew the leases of an etcd without a mark too. A freshly restored one could lose them during the proof. */
@@ -90,7 +93,7 @@ final class Renewals implements Runnable {
 
     /* Renews the leases that have used a quarter of their time. */
     private void renewDue() {
-        Set<Long> all = Leases.ids(side);
+        Set<Long> all = LeaseReader.ids(side);
         due.keySet().retainAll(all);
         List<Long> ids = all.stream()
                 .filter(id -> due.getOrDefault(id, Calls.deadline(Duration.ZERO)).isExpired())

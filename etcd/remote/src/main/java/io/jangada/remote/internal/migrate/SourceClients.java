@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.migrate;
 
+import io.jangada.remote.internal.reader.MemberMetrics;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Side;
 import java.util.List;
 
 /** Tells whether clients still use the source after a switch. Its metrics show their streams. Stateless. */

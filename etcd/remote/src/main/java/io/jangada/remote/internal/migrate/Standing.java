@@ -4,6 +4,7 @@ package io.jangada.remote.internal.migrate;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.apply.internal.Fences;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The metrics of one member, in the text format of Prometheus. */
-record MemberMetrics(String text) {
+public record MemberMetrics(String text) {
     /** The value of a metric without labels; empty if the member does not tell it. */
-    Optional<Double> sum(String metric) {
+    public Optional<Double> sum(String metric) {
         return sum(metric, "");
     }
 
@@ -19,13 +19,13 @@ record MemberMetrics(String text) {
     }
 
     /** How many calls of the gRPC {@code method} are open. */
-    long openCalls(String method) {
+    public long openCalls(String method) {
         String labels = "\\{.*grpc_method=\"" + method + "\".*}";
         return Math.round(sum("grpc_server_started_total", labels).orElse(0.0)
                 - sum("grpc_server_handled_total", labels).orElse(0.0));
     }
 
-    boolean areOfJangada() {
+    public boolean areOfJangada() {
         return text.contains("\njangada_");
     }
 }

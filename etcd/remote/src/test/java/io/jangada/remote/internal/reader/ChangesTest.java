@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.jangada.api.etcd.WatchResponse;
-import io.jangada.remote.internal.migrate.Changes.Revision;
+import io.jangada.remote.internal.reader.Changes.Revision;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.LongStream;

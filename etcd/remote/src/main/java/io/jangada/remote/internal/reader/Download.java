@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -20,7 +20,7 @@ import java.security.DigestOutputStream;
 import java.util.Iterator;
 
 /** A snapshot of a cluster, in a file without a name. */
-final class Download implements AutoCloseable {
+public final class Download implements AutoCloseable {
     private final FileChannel file;
     private final SnapshotContent content;
 
@@ -30,10 +30,10 @@ final class Download implements AutoCloseable {
     }
 
     /** Fetches a snapshot of {@code side} into {@code directory}, and checks its SHA-256. */
-    static Download of(Side side, Path directory, Progress progress) {
+    public static Download of(Side side, Path directory, Progress progress) {
         side.revision(); // The member may lag.
         try {
-            FileChannel file = Spool.namelessFile(directory);
+            FileChannel file = TempFiles.nameless(directory);
             try {
                 fetch(side, file, progress);
                 return new Download(file);
@@ -66,7 +66,7 @@ final class Download implements AutoCloseable {
         }
     }
 
-    SnapshotContent content() {
+    public SnapshotContent content() {
         return content;
     }
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -40,10 +40,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The source or the target, with a connection to one of its members. For one thread. */
-final class Side {
+/** A cluster, with a connection to one of its members. For one thread. */
+public final class Side {
     /** As the key and the end of a range: all keys. */
-    static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    /** Nothing limits this role. */
+    public static final String ROOT = "root";
     /** A token lasts five minutes by default (etcd: simpleTokenTTLDefault, DefaultTTL), and a snapshot or a fill can take longer. */
     private static final Duration LOGIN_AGE_MAX = Duration.ofMinutes(1);
 
@@ -62,30 +64,30 @@ final class Side {
     private boolean isJangada;
     private long knownCompactRevision = 1;
 
-    Side(String name, EtcdClient client, LongSupplier nanos) {
+    public Side(String name, EtcdClient client, LongSupplier nanos) {
         this.name = name;
         this.client = client;
         this.nanos = nanos;
     }
 
     /** The same cluster, for another thread to connect to. */
-    Side copy() {
+    public Side copy() {
         return with(client);
     }
 
-    Side with(EtcdClient other) {
+    public Side with(EtcdClient other) {
         return new Side(name, other, nanos);
     }
 
-    EtcdClient client() {
+    public EtcdClient client() {
         return client;
     }
 
     /**
      * Logs in at the leader or, if the endpoints lack it, at a member that has one. The cluster may have been restored since the last
-     * connection, so a command must {@linkplain Look look} again.
+     * connection, so a command must prove its history again.
      */
-    void connect() {
+    public void connect() {
         client.connectAgain();
         List<Login> found = new ArrayList<>();
         List<StatusRuntimeException> failures = new ArrayList<>();
@@ -127,7 +129,7 @@ final class Side {
     }
 
     /** Gets a new token on the same connection. */
-    void logIn() {
+    public void logIn() {
         member = Login
                 .at(name, client, member().endpoint(), member().connection(), nanos.getAsLong())
                 .orElseThrow(() -> Calls
@@ -135,20 +137,20 @@ final class Side {
     }
 
     /** Sends the next calls to the member {@code id}, if it answered at the last connection. */
-    void prefer(long id) {
+    public void prefer(long id) {
         member = members.stream().filter(one -> one.status().getHeader().getMemberId() == id)
                 .findFirst().orElse(member());
         logIn();
     }
 
     /** The same cluster at a member that does not lead, if there is one: for work that holds a member up. */
-    Side atFollower() {
+    public Side atFollower() {
         return atOtherMembers().stream().filter(one -> !one.member().leads()).findFirst()
                 .orElse(this);
     }
 
     /** The same cluster at each other member that has answered since the last connection. */
-    List<Side> atOtherMembers() {
+    public List<Side> atOtherMembers() {
         List<Side> others = new ArrayList<>();
         for (Login one : members) {
             if (!one.endpoint().equals(member().endpoint())) {
@@ -165,7 +167,7 @@ final class Side {
     }
 
     /** A number for each member that changes when it starts again, and one for this connection. */
-    Set<Long> runs() {
+    public Set<Long> runs() {
         if (runs.isEmpty()) {
             Set<Long> found = new HashSet<>(Set.of(UUID.randomUUID().getLeastSignificantBits()));
             run().ifPresent(found::add);
@@ -188,12 +190,12 @@ final class Side {
     }
 
     /** Whether one of these earlier {@link #runs} goes on. Then nobody has restored or emptied the cluster since. */
-    boolean hasRunSince(Collection<Long> earlier) {
+    public boolean hasRunSince(Collection<Long> earlier) {
         return !Collections.disjoint(runs(), earlier);
     }
 
     /** The endpoints at which a voter answered at the last connection. */
-    List<String> answeringEndpoints() {
+    public List<String> answeringEndpoints() {
         return members.stream().map(Login::endpoint).toList();
     }
 
@@ -201,40 +203,40 @@ final class Side {
         return Objects.requireNonNull(member, "not connected");
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /** As in the flag. */
-    String endpoints() {
+    public String endpoints() {
         return String.join(",", client.endpoints());
     }
 
-    String product() {
+    public String product() {
         return isJangada ? "Jangada" : "etcd " + status().getVersion();
     }
 
     /** The connection for the next calls. Logs in again if the token is old. */
-    Channel channel() {
+    public Channel channel() {
         if (nanos.getAsLong() - member().nanos() > LOGIN_AGE_MAX.toNanos()) {
             logIn();
         }
         return member().channel();
     }
 
-    AuthGrpc.AuthBlockingStub auth() {
+    public AuthGrpc.AuthBlockingStub auth() {
         return AuthGrpc.newBlockingStub(channel());
     }
 
-    List<String> userNames() {
+    public List<String> userNames() {
         return auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList();
     }
 
-    List<String> roleNames() {
+    public List<String> roleNames() {
         return auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList();
     }
 
-    Role role(String role) {
+    public Role role(String role) {
         return Role.newBuilder().setName(ByteString.copyFromUtf8(role))
                 .addAllKeyPermission(
                         auth().roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
@@ -243,44 +245,44 @@ final class Side {
     }
 
     /** The member's status at the last log-in. */
-    StatusResponse status() {
+    public StatusResponse status() {
         return member().status();
     }
 
-    long clusterId() {
+    public long clusterId() {
         return member().clusterId();
     }
 
     /** Whether the cluster can be a standby. An earlier release of Jangada cannot, and counts as etcd. */
-    boolean isJangada() {
+    public boolean isJangada() {
         return isJangada;
     }
 
-    boolean isEtcd34() {
+    public boolean isEtcd34() {
         return status().getVersion().startsWith("3.4.");
     }
 
-    Optional<MemberMetrics> metrics() {
+    public Optional<MemberMetrics> metrics() {
         return client.metrics(member().endpoint()).map(MemberMetrics::new);
     }
 
     /** The value of a metric without labels; empty if the member does not tell it. */
-    Optional<Long> metric(String metric) {
+    public Optional<Long> metric(String metric) {
         return metrics().flatMap(all -> all.sum(metric)).map(Double::longValue);
     }
 
-    RangeResponse range(RangeRequest.Builder request) {
+    public RangeResponse range(RangeRequest.Builder request) {
         return KVGrpc.newBlockingStub(channel()).range(request.build());
     }
 
     /** The current revision. This read is linearizable, so the member's other answers are at least as new afterwards. */
-    long revision() {
+    public long revision() {
         return range(RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)).getHeader()
                 .getRevision();
     }
 
     /** The oldest revision that is not compacted. No cheap call tells it, so this searches for it. */
-    long compactRevision() {
+    public long compactRevision() {
         long high = revision();
         long low = Math.min(knownCompactRevision, high);
         for (long probe = low; low < high; probe = low + (high - low) / 2) {
@@ -297,11 +299,11 @@ final class Side {
     }
 
     /** The raised alarms. The question goes through the cluster's log. */
-    List<AlarmMember> alarms() {
+    public List<AlarmMember> alarms() {
         return alarm(AlarmAction.GET, AlarmMember.getDefaultInstance());
     }
 
-    List<AlarmMember> alarm(AlarmAction action, AlarmMember alarm) {
+    public List<AlarmMember> alarm(AlarmAction action, AlarmMember alarm) {
         return MaintenanceGrpc.newBlockingStub(channel()).alarm(
                 AlarmRequest.newBuilder().setAction(action).setAlarm(alarm.getAlarm())
                         .setMemberID(alarm.getMemberID()).build())
@@ -309,15 +311,15 @@ final class Side {
     }
 
     /** The ID of the cluster of which this one is a standby; 0 for none, and for etcd. */
-    long followed() {
+    public long followed() {
         return isJangada ? standby().getRecord().getSource() : 0;
     }
 
-    StandbyState standby() {
+    public StandbyState standby() {
         return StandbyGrpc.newBlockingStub(channel()).get(StandbyQuery.getDefaultInstance());
     }
 
-    StandbyState change(StandbyChange.Builder change) {
+    public StandbyState change(StandbyChange.Builder change) {
         StandbyState state = StandbyGrpc.newBlockingStub(channel()).change(change.build());
         if (!state.getRefusal().isEmpty()) {
             throw Calls.failure(Status.FAILED_PRECONDITION,

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import io.grpc.Status;
 import io.jangada.api.etcd.AuthStatusRequest;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Reads the users and roles of one side. etcd shows the hashes of passwords only in a snapshot, so this keeps them until they change. */
-final class UserReader {
+public final class UserReader {
     private final Side side;
     private final Supplier<Download> snapshot;
     /** A restored cluster can have other users with the same stamp. So they are known only during these runs. */
@@ -24,13 +24,13 @@ final class UserReader {
     private Users known = Users.getDefaultInstance();
     private Users lastStamp = Users.getDefaultInstance();
 
-    UserReader(Side side, Supplier<Download> snapshot) {
+    public UserReader(Side side, Supplier<Download> snapshot) {
         this.side = side;
         this.snapshot = snapshot;
     }
 
     /** Only the revision of the users, and whether they are enabled. Each change of users or roles changes the stamp. */
-    Users stamp() {
+    public Users stamp() {
         if (side.isEtcd34()) {
             lastStamp = stampOfEtcd34();
             return lastStamp;
@@ -50,7 +50,7 @@ final class UserReader {
     }
 
     /** The number that each change of users or roles raises. */
-    static long revision(Side side) {
+    public static long revision(Side side) {
         if (!side.isEtcd34()) {
             return side.auth().authStatus(AuthStatusRequest.getDefaultInstance()).getAuthRevision();
         }
@@ -68,7 +68,7 @@ final class UserReader {
                 .isEmpty();
     }
 
-    Users all() {
+    public Users all() {
         Users stamp = stamp();
         if (!side.hasRunSince(runs)
                 || !stamp.equals(known.toBuilder().clearUsers().clearRoles().build())) {
@@ -83,7 +83,7 @@ final class UserReader {
                     .get(StandbyQuery.newBuilder().setWithUsers(true).build()).getUsers();
         }
         List<String> roles = side.roleNames();
-        if (side.userNames().isEmpty() && !roles.contains(EtcdGuard.ROOT)) { // RoleGet makes up the permissions of root.
+        if (side.userNames().isEmpty() && !roles.contains(Side.ROOT)) { // RoleGet makes up the permissions of root.
             return stamp.toBuilder().addAllRoles(roles.stream().map(side::role).toList()).build();
         }
         try (Download download = snapshot.get()) {
@@ -92,7 +92,7 @@ final class UserReader {
     }
 
     /** Spares the next snapshot, if the stamp of {@code users} is still right then. */
-    void remember(Users users) {
+    public void remember(Users users) {
         runs = side.runs();
         known = users;
     }

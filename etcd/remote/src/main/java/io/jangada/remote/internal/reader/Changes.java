@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -33,13 +33,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The watch never falls behind; events that must wait go to a file. For each 1,000 revisions that etcd sends to a late watch, it reads
  * all later ones and holds up its writes (etcd: syncWatchers). Thread-safe: one lock; gRPC's threads add, and one thread reads.
  */
-final class Changes implements ClientResponseObserver<WatchRequest, WatchResponse>, AutoCloseable {
+public final class Changes
+        implements
+            ClientResponseObserver<WatchRequest, WatchResponse>,
+            AutoCloseable {
     /** No watch should begin further behind an etcd than this many revisions. */
-    static final long LAG_MAX = 20_000;
+    public static final long LAG_MAX = 20_000;
     static final int MEMORY_BYTES_MAX = 2 << 20;
     static final long SPOOL_BYTES_MAX = 4L << 30;
     /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
-    static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
+    public static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
             Integer.MAX_VALUE);
 
     private final String side;
@@ -56,7 +59,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     private long received;
 
     /** All events of one revision, in their order. */
-    record Revision(long number, List<Event> events, long bytes) {}
+    public record Revision(long number, List<Event> events, long bytes) {}
 
     Changes(String side, long after, Path tempDir, long spoolBytesMax) {
         this.side = side;
@@ -70,8 +73,20 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
         }
     }
 
+    /** Refuses a watch of the revisions after {@code revision} that could miss events, or would hold the cluster up. */
+    public static void requireReachable(Side side, long revision, String follower) {
+        // Before etcd 3.4.34 and 3.5.16, a watch from the compact revision lacks that revision's deletions.
+        if (side.compactRevision() > revision) {
+            throw compacted(side.name(), revision + 1);
+        }
+        long lag = side.revision() - revision;
+        if (lag > LAG_MAX && !side.isJangada()) {
+            throw new NeedsSnapshot("the " + follower + " is " + lag + " revisions behind");
+        }
+    }
+
     /** Watches the revisions that follow {@code revision}. */
-    static Changes watch(Side side, long revision, Path tempDir) {
+    public static Changes watch(Side side, long revision, Path tempDir) {
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX);
         WatchGrpc.newStub(side.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .watch(changes)
@@ -83,7 +98,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
     }
 
     /** Whether the revision after {@code revision} is here, or will come. */
-    synchronized boolean continues(long revision) {
+    public synchronized boolean continues(long revision) {
         return dropped <= revision && (failure == null || revision < received);
     }
 
@@ -92,7 +107,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
      *
      * @throws NeedsSnapshot if the next revision is compacted, or too large
      */
-    synchronized List<Revision> after(long revision, int countMax, Deadline end) {
+    public synchronized List<Revision> after(long revision, int countMax, Deadline end) {
         try {
             while (received <= revision && failure == null && !end.isExpired()) {
                 TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
@@ -169,7 +184,7 @@ final class Changes implements ClientResponseObserver<WatchRequest, WatchRespons
         }
     }
 
-    static NeedsSnapshot compacted(String side, long revision) {
+    private static NeedsSnapshot compacted(String side, long revision) {
         return new NeedsSnapshot("the " + side + " has compacted revision " + revision);
     }
 

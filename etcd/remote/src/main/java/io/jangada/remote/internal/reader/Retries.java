@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Decides whether work begins again after a failed call, and tells the operator each new reason. */
-final class Retries {
+public final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** Each try logs in at all members. So after this many tries for one reason, the pause is long. */
@@ -32,12 +32,12 @@ final class Retries {
     private long sameReasonCount;
     private int refusalCount;
 
-    Retries(Consumer<String> out) {
+    public Retries(Consumer<String> out) {
         this.out = out;
     }
 
     /** Repeats {@code work} until it succeeds. Throws its last failure once {@code patience} is over, or the failure does not pass. */
-    void run(Duration patience, Runnable work) {
+    public void run(Duration patience, Runnable work) {
         get(patience, () -> {
             work.run();
             return true;
@@ -45,7 +45,7 @@ final class Retries {
     }
 
     /** Like {@link #run}, with a result. */
-    <A> A get(Duration patience, Supplier<A> work) {
+    public <A> A get(Duration patience, Supplier<A> work) {
         Deadline end = Calls.deadline(patience);
         while (true) {
             try {
@@ -61,7 +61,7 @@ final class Retries {
     }
 
     /** Asks on the same connections until there is no {@code obstacle}. Throws the last one once {@code patience} is over. */
-    void await(Duration patience, Supplier<Optional<StatusRuntimeException>> obstacle) {
+    public void await(Duration patience, Supplier<Optional<StatusRuntimeException>> obstacle) {
         Deadline end = Calls.deadline(patience);
         for (Optional<StatusRuntimeException> found = obstacle.get(); found
                 .isPresent(); found = obstacle.get()) {
@@ -73,7 +73,7 @@ final class Retries {
     }
 
     /** Repeats work that clients wait for. It learns whether it has failed before, so that its first try can keep the connections. */
-    <A> A whileClosed(Duration patience, Function<Boolean, A> work) {
+    public <A> A whileClosed(Duration patience, Function<Boolean, A> work) {
         AtomicBoolean hasTried = new AtomicBoolean();
         try {
             return get(patience, () -> work.apply(hasTried.getAndSet(true)));
@@ -99,7 +99,7 @@ final class Retries {
     }
 
     /** The work has made progress, so earlier failures no longer count. */
-    void progressed() {
+    public void progressed() {
         lastReason = "";
         refusalCount = 0;
     }

@@ -1,14 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.remote.internal.output.GoText;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** A queue of watch responses in a file without a name. Its owner guards it with a lock. */
 final class Spool implements AutoCloseable {
@@ -19,14 +17,7 @@ final class Spool implements AutoCloseable {
 
     Spool(Path directory, long bytesMax) throws IOException {
         this.bytesMax = bytesMax;
-        file = namelessFile(directory);
-    }
-
-    /** A file that ends with its channel. On Unix the JDK removes the name at once, so even {@code kill -9} leaves no data behind. */
-    static FileChannel namelessFile(Path directory) throws IOException {
-        return FileChannel.open(Files.createTempFile(directory, "jangada-migrate-", ""),
-                StandardOpenOption.READ, StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+        file = TempFiles.nameless(directory);
     }
 
     boolean isEmpty() {

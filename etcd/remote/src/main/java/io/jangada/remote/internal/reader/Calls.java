@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.remote.internal.migrate;
+package io.jangada.remote.internal.reader;
 
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Waits for gRPC calls, and makes and reads their failures. Stateless. */
-final class Calls {
+public final class Calls {
     private static final int OPEN_CALLS_MAX = 64;
 
     private Calls() {}
 
     /** The reason for {@code failure}, in one line. */
-    static String text(StatusRuntimeException failure) {
+    public static String text(StatusRuntimeException failure) {
         String side = failure.getTrailers() == null
                 ? null
                 : failure.getTrailers().get(SideInterceptor.SIDE);
@@ -36,29 +36,29 @@ final class Calls {
                 : "at the " + side + ": " + Refusals.text(failure.getStatus());
     }
 
-    static StatusRuntimeException failure(Status status, String reason) {
+    public static StatusRuntimeException failure(Status status, String reason) {
         return status.withDescription(reason).asRuntimeException();
     }
 
     /** A failure that may pass by itself. */
-    static StatusRuntimeException notYet(String reason) {
+    public static StatusRuntimeException notYet(String reason) {
         return failure(Status.UNAVAILABLE, reason);
     }
 
     /** Whether the member is down, cut off or without a leader. */
-    static boolean isSilence(StatusRuntimeException failed) {
+    public static boolean isSilence(StatusRuntimeException failed) {
         return Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED)
                 .contains(failed.getStatus().getCode());
     }
 
     /** Whether the server, or gRPC on either side, has refused a request for its size. */
-    static boolean isTooLarge(StatusRuntimeException refused) {
+    public static boolean isTooLarge(StatusRuntimeException refused) {
         return Stream.of("request is too large", "larger than max", "exceeds maximum size")
                 .anyMatch(String.valueOf(refused.getStatus().getDescription())::contains);
     }
 
     /** The answer of {@code call}; empty if it fails with the {@code expected} code. */
-    static <A> Optional<A> unless(Status.Code expected, Supplier<A> call) {
+    public static <A> Optional<A> unless(Status.Code expected, Supplier<A> call) {
         try {
             return Optional.of(call.get());
         } catch (StatusRuntimeException refused) {
@@ -70,7 +70,7 @@ final class Calls {
     }
 
     /** Makes a call for each item, many at a time, and passes each on in order. */
-    static <T, A> void forEach(Collection<T> items, Function<T, Future<A>> call,
+    public static <T, A> void forEach(Collection<T> items, Function<T, Future<A>> call,
             Consumer<Future<A>> then) {
         Deque<Future<A>> open = new ArrayDeque<>();
         for (T item : items) {
@@ -83,7 +83,7 @@ final class Calls {
     }
 
     /** Waits for {@code answer}, and throws its failure as a blocking call would. */
-    static <A> A await(Future<A> answer) {
+    public static <A> A await(Future<A> answer) {
         try {
             return answer.get();
         } catch (ExecutionException failed) {
@@ -95,11 +95,11 @@ final class Calls {
         }
     }
 
-    static Deadline deadline(Duration fromNow) {
+    public static Deadline deadline(Duration fromNow) {
         return Deadline.after(fromNow.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    static CommandFailure interrupted() {
+    public static CommandFailure interrupted() {
         Thread.currentThread().interrupt();
         return CommandFailure.interrupted("interrupted");
     }
