@@ -125,7 +125,7 @@ final class Attempt {
                 throw notFollowing(
                         "the target has reached only revision " + compared + " of " + revision);
             }
-            if (!wanted.equals(present)) {
+            if (!wanted.getFirst().events().equals(present.getFirst().events())) {
                 throw new Diverged("revision " + (compared + 1) + " has other events");
             }
             move.progress().sometimes(

@@ -9,6 +9,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.reader.Changes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +59,7 @@ record EtcdReplay(TxnRequest txn, int count) {
             bytes += step.revision().bytes();
             path += Math.max(COMPARE_COUNT, events.size());
             if (bytes > BYTES_MAX || path >= EtcdOps.PATH_MAX
-                    || events.stream().anyMatch(event -> !Step.isPut(event)
+                    || events.stream().anyMatch(event -> !Changes.isPut(event)
                             && created.contains(event.getKv().getKey()))) {
                 break;
             }

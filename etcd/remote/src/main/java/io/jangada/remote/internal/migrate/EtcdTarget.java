@@ -187,7 +187,7 @@ final class EtcdTarget implements Target {
         Event put = Event.newBuilder().setKv(KeyValue.newBuilder().setKey(Side.ZERO)
                 .setValue(ByteString.copyFrom(new byte[valueBytes]))).build();
         EtcdReplay replay = EtcdReplay.of(Collections.nCopies(EtcdReplay.COUNT_MAX,
-                Step.of(new Changes.Revision(0, List.of(put), valueBytes))));
+                Step.of(new Changes.Revision(0, List.of(put), valueBytes, 0))));
         Calls.unless(Status.Code.DATA_LOSS, () -> writer.send(replay)); // A fence refuses them only after the log.
         return replay.count();
     }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.migrate;
 
+import static io.jangada.server.backup.internal.SnapshotEdit.deletionAt;
+
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
@@ -165,9 +167,4 @@ final class Filling {
         return position.asReadOnlyByteBuffer().getLong();
     }
 
-    /* etcd: mvcc.BucketKeyToBytes. */
-    private static ByteString deletionAt(long revision, long sub) {
-        return ByteString.copyFrom(ByteBuffer.allocate(2 * SUB_AT).putLong(revision).put((byte) '_')
-                .putLong(sub).put((byte) 't').flip());
-    }
 }

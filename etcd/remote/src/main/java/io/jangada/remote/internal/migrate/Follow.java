@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class Follow {
     /** How often the command looks for what no watch shows: leases, users, compactions and a switch. */
     private static final Duration ROUND = Duration.ofSeconds(1);
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final int REVISIONS_MAX = 2_000;
 
     private final Move move;
@@ -59,7 +58,7 @@ public final class Follow {
     /** Blocks until a switch opens the target. */
     public void run() {
         try {
-            retries.run(FOR_EVER, () -> {
+            retries.run(Retries.FOR_EVER, () -> {
                 for (Optional<Look> next = look(); next.isPresent(); next = look()) {
                     follow(next.get());
                 }

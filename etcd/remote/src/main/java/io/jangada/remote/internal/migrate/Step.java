@@ -11,7 +11,7 @@ import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.internal.Writes;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Changes.Revision;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Side;
@@ -38,7 +38,7 @@ record Step(Revision revision, Writes writes) {
     /** Whether {@code revision} needs {@link #ofLarge}. */
     static boolean isLarge(Revision revision) {
         return revision.events().size() > SINGLE_DELETIONS_MAX
-                || revision.events().stream().filter(event -> !isPut(event))
+                || revision.events().stream().filter(event -> !Changes.isPut(event))
                         .mapToLong(Event::getSerializedSize).sum() > SINGLE_DELETIONS_BYTES_MAX;
     }
 
@@ -51,7 +51,7 @@ record Step(Revision revision, Writes writes) {
     static Step ofLarge(Revision revision, Side target) {
         List<Event> events = revision.events();
         NavigableSet<ByteString> puts = new TreeSet<>(ORDER);
-        events.stream().filter(Step::isPut).map(Step::key).forEach(puts::add);
+        events.stream().filter(Changes::isPut).map(Step::key).forEach(puts::add);
         Predicate<List<Event>> isRange = run -> isRange(run, puts, target);
         if (isRange.test(events)) {
             return new Step(revision, Writes.newBuilder().addOps(deletion(events)).build());
@@ -87,7 +87,7 @@ record Step(Revision revision, Writes writes) {
 
     /* Whether the events delete ascending keys, with no other key between them. */
     private static boolean isRange(List<Event> run, NavigableSet<ByteString> puts, Side target) {
-        return run.stream().noneMatch(Step::isPut)
+        return run.stream().noneMatch(Changes::isPut)
                 && IntStream.range(1, run.size())
                         .allMatch(i -> ORDER.compare(key(run.get(i - 1)), key(run.get(i))) < 0)
                 && puts.subSet(key(run.getFirst()), end(run)).isEmpty()
@@ -112,7 +112,7 @@ record Step(Revision revision, Writes writes) {
 
     private static RequestOp op(Event event) {
         KeyValue after = event.getKv();
-        return isPut(event)
+        return Changes.isPut(event)
                 ? RequestOp.newBuilder().setRequestPut(
                         PutRequest.newBuilder().setKey(after.getKey()).setValue(after.getValue())
                                 .setLease(after.getLease()))
@@ -126,16 +126,6 @@ record Step(Revision revision, Writes writes) {
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key(run.getFirst()))
                         .setRangeEnd(end(run)))
                 .build();
-    }
-
-    static boolean isPut(Event event) {
-        return switch (event.getType()) {
-            case PUT -> true;
-            case DELETE -> false;
-            case UNRECOGNIZED -> throw CommandFailure
-                    .error("the source has sent an event of the unknown type "
-                            + event.getTypeValue());
-        };
     }
 
     private static ByteString key(Event event) {

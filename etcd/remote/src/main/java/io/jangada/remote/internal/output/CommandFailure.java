@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.output;
 
+import java.util.List;
+
 /** The end of a command with an error: the text for the user, and etcdctl's exit code. */
 public final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -13,15 +15,26 @@ public final class CommandFailure extends RuntimeException {
     private static final int BAD_ARGUMENTS = 128;
 
     private final int exitCode;
+    private final transient List<String> details;
 
     private CommandFailure(int exitCode, String message) {
+        this(exitCode, message, List.of());
+    }
+
+    private CommandFailure(int exitCode, String message, List<String> details) {
         super(message);
+        this.details = List.copyOf(details);
         this.exitCode = exitCode;
     }
 
     /** The request was refused or failed. */
     public static CommandFailure error(String message) {
         return new CommandFailure(ERROR, message);
+    }
+
+    /** The same, with more lines, such as the choices. */
+    public static CommandFailure error(String message, List<String> details) {
+        return new CommandFailure(ERROR, message, details);
     }
 
     /** There is no connection, or the log-in failed. */
@@ -67,5 +80,10 @@ public final class CommandFailure extends RuntimeException {
     /** The text; empty if the user has already seen the reason. */
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** The lines after the text. */
+    public List<String> details() {
+        return details;
     }
 }

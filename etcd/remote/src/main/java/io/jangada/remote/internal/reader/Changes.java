@@ -16,6 +16,7 @@ import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -46,6 +47,7 @@ public final class Changes
             Integer.MAX_VALUE);
 
     private final String side;
+    private final InstantSource clock;
     private final Deque<Revision> inMemory = new ArrayDeque<>();
     /** The revisions after those in memory. */
     private final Spool spool;
@@ -58,10 +60,11 @@ public final class Changes
     private long dropped;
     private long received;
 
-    /** All events of one revision, in their order. */
-    public record Revision(long number, List<Event> events, long bytes) {}
+    /** All events of one revision, in their order, and the time at which they arrived. */
+    public record Revision(long number, List<Event> events, long bytes, long arrivalMillis) {}
 
-    Changes(String side, long after, Path tempDir, long spoolBytesMax) {
+    Changes(String side, long after, Path tempDir, long spoolBytesMax, InstantSource clock) {
+        this.clock = clock;
         this.side = side;
         dropped = after;
         received = after;
@@ -87,7 +90,12 @@ public final class Changes
 
     /** Watches the revisions that follow {@code revision}. */
     public static Changes watch(Side side, long revision, Path tempDir) {
-        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX);
+        return watch(side, revision, tempDir, InstantSource.system());
+    }
+
+    /** The same, with {@code clock} for the times of arrival. */
+    public static Changes watch(Side side, long revision, Path tempDir, InstantSource clock) {
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX, clock);
         WatchGrpc.newStub(side.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .watch(changes)
                 .onNext(WatchRequest.newBuilder().setCreateRequest(
@@ -95,6 +103,22 @@ public final class Changes
                                 .setStartRevision(revision + 1))
                         .build());
         return changes;
+    }
+
+    /** Whether {@code event} is a put, and not a deletion. */
+    public static boolean isPut(Event event) {
+        return switch (event.getType()) {
+            case PUT -> true;
+            case DELETE -> false;
+            case UNRECOGNIZED -> throw CommandFailure
+                    .error("the source has sent an event of the unknown type "
+                            + event.getTypeValue());
+        };
+    }
+
+    /** The last revision that has arrived. */
+    public synchronized long received() {
+        return received;
     }
 
     /** Whether the revision after {@code revision} is here, or will come. */
@@ -135,13 +159,14 @@ public final class Changes
         }
     }
 
-    private void keep(WatchResponse response) {
-        response.getEventsList().stream()
+    private void keep(Spool.Arrival arrival) {
+        arrival.response().getEventsList().stream()
                 .collect(Collectors.groupingBy(event -> event.getKv().getModRevision(),
                         LinkedHashMap::new, Collectors.toList()))
                 .forEach((number, events) -> {
                     inMemory.add(new Revision(number, events,
-                            events.stream().mapToLong(Event::getSerializedSize).sum()));
+                            events.stream().mapToLong(Event::getSerializedSize).sum(),
+                            arrival.millis()));
                     memoryBytes += inMemory.getLast().bytes();
                 });
     }
@@ -165,16 +190,16 @@ public final class Changes
             end(new NeedsSnapshot(
                     "the watch of the " + side + " has a gap after revision " + received));
         } else if (failure == null) {
-            add(response, numbers.length);
+            add(new Spool.Arrival(response, clock.millis()), numbers.length);
         }
     }
 
-    private void add(WatchResponse response, int revisionCount) {
+    private void add(Spool.Arrival arrival, int revisionCount) {
         try {
             if (spool.isEmpty() && memoryBytes < MEMORY_BYTES_MAX) {
-                keep(response);
+                keep(arrival);
             } else {
-                spool.add(response);
+                spool.add(arrival);
             }
             received += revisionCount;
             notifyAll();

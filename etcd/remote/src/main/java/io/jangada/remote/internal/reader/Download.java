@@ -12,6 +12,8 @@ import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -23,8 +25,10 @@ import java.util.Iterator;
 public final class Download implements AutoCloseable {
     private final FileChannel file;
     private final SnapshotContent content;
+    private final ByteString digest;
 
-    private Download(FileChannel file) throws IOException {
+    private Download(FileChannel file, ByteString digest) throws IOException {
+        this.digest = digest;
         this.file = file;
         content = new SnapshotContent(file, file.size());
     }
@@ -35,8 +39,7 @@ public final class Download implements AutoCloseable {
         try {
             FileChannel file = TempFiles.nameless(directory);
             try {
-                fetch(side, file, progress);
-                return new Download(file);
+                return new Download(file, fetch(side, file, progress));
             } catch (IOException | RuntimeException failed) {
                 file.close();
                 throw failed;
@@ -48,7 +51,8 @@ public final class Download implements AutoCloseable {
     }
 
     /* The last message has only the digest. */
-    private static void fetch(Side side, FileChannel file, Progress progress) throws IOException {
+    private static ByteString fetch(Side side, FileChannel file, Progress progress)
+            throws IOException {
         var out = new DigestOutputStream(Channels.newOutputStream(file), SnapshotFile.sha256());
         Iterator<SnapshotResponse> parts = MaintenanceGrpc.newBlockingStub(side.channel())
                 .snapshot(SnapshotRequest.getDefaultInstance());
@@ -64,10 +68,17 @@ public final class Download implements AutoCloseable {
             throw Calls.failure(Status.DATA_LOSS,
                     "the snapshot of the " + side.name() + " does not have its SHA-256");
         }
+        return last;
     }
 
     public SnapshotContent content() {
         return content;
+    }
+
+    /** The bytes as the member has sent them. Read them last: their end closes the file. */
+    public InputStream bytes() throws IOException {
+        return new SequenceInputStream(Channels.newInputStream(file.position(0)),
+                digest.newInput());
     }
 
     @Override

@@ -45,6 +45,16 @@ record Login(String endpoint, OneConnection connection, Channel channel, StatusR
         }
     }
 
+    /** Whether the member still answers on this connection. */
+    boolean lasts() {
+        try {
+            MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+            return true;
+        } catch (StatusRuntimeException failed) {
+            return !Calls.isSilence(failed);
+        }
+    }
+
     boolean leads() {
         return status.getLeader() == status.getHeader().getMemberId();
     }

@@ -2,14 +2,16 @@
 package io.jangada.remote.internal.reader;
 
 import io.grpc.Deadline;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.output.TerminalText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** The lines for the operator. They suit a log as well as a terminal. */
+/** The lines for the operator. They suit a log as well as a terminal. Thread-safe: one lock. */
 public final class Progress {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -22,14 +24,14 @@ public final class Progress {
         this.out = out;
     }
 
-    public void say(String line) {
+    public synchronized void say(String line) {
         last = line;
         next = Calls.deadline(Duration.ZERO);
         out.accept(TerminalText.line(line));
     }
 
     /** Says {@code lines}, unless the last call had the same {@code gist}. */
-    public void ifNews(List<Object> gist, List<String> lines) {
+    public synchronized void ifNews(List<Object> gist, List<String> lines) {
         if (!gist.equals(lastGist)) {
             lastGist = gist;
             lines.forEach(this::say);
@@ -37,10 +39,27 @@ public final class Progress {
     }
 
     /** Says {@code line} if it is news, and the last such line is some seconds old. */
-    public void sometimes(Supplier<String> line) {
+    public synchronized void sometimes(Supplier<String> line) {
         if (next.isExpired()) {
             Optional.of(line.get()).filter(text -> !text.equals(last)).ifPresent(this::say);
             next = Calls.deadline(INTERVAL);
         }
+    }
+
+    /** Adds up the bytes of an activity for one thread, and reports them every few seconds. A short activity prints nothing. */
+    public LongConsumer meter(String activity) {
+        return new LongConsumer() {
+            private Deadline due = Calls.deadline(INTERVAL);
+            private long sum;
+
+            @Override
+            public void accept(long bytes) {
+                sum += bytes;
+                if (due.isExpired()) {
+                    due = Calls.deadline(INTERVAL);
+                    say(activity + ": " + GoText.size(sum));
+                }
+            }
+        };
     }
 }

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 
 /** Decides whether work begins again after a failed call, and tells the operator each new reason. */
 public final class Retries {
+    /** The patience of a command that runs until it is stopped. */
+    public static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** Each try logs in at all members. So after this many tries for one reason, the pause is long. */

@@ -75,6 +75,16 @@ public final class Side {
         return with(client);
     }
 
+    /** The same connections, for another thread. */
+    public Side fork() {
+        Side fork = copy();
+        fork.members = members;
+        fork.member = member;
+        fork.runs = runs;
+        fork.isJangada = isJangada;
+        return fork;
+    }
+
     public Side with(EtcdClient other) {
         return new Side(name, other, nanos);
     }
@@ -186,6 +196,19 @@ public final class Side {
                                     ^ status().getHeader().getMemberId()));
         } catch (StatusRuntimeException ignored) {
             return Optional.empty(); // One member that lags must not stop the move.
+        }
+    }
+
+    /** Learns the {@link #runs} of the members that have restarted, so that a proof outlasts a rolling restart. */
+    public void findRestartedMembers() {
+        if (members.size() < client.endpoints().size()
+                || !members.stream().allMatch(Login::lasts)) {
+            Side again = copy();
+            again.connect();
+            Set<Long> found = again.runs();
+            revision(); // The old connection still has a quorum, so it is the same cluster.
+            members = again.members;
+            runs = found;
         }
     }
 

@@ -3,6 +3,8 @@ package io.jangada.remote.internal.reader;
 
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.remote.internal.output.GoText;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -15,6 +17,8 @@ final class Spool implements AutoCloseable {
     private long readBytes;
     private long writtenBytes;
 
+    record Arrival(WatchResponse response, long millis) {}
+
     Spool(Path directory, long bytesMax) throws IOException {
         this.bytesMax = bytesMax;
         file = TempFiles.nameless(directory);
@@ -25,17 +29,19 @@ final class Spool implements AutoCloseable {
     }
 
     /** If this fails, the earlier responses stay readable. */
-    void add(WatchResponse response) throws IOException {
+    void add(Arrival arrival) throws IOException {
         if (writtenBytes >= bytesMax) {
             throw new IOException("they exceed " + GoText.size(bytesMax));
         }
-        response.writeDelimitedTo(Channels.newOutputStream(file.position(writtenBytes)));
+        var out = new DataOutputStream(Channels.newOutputStream(file.position(writtenBytes)));
+        arrival.response().writeDelimitedTo(out);
+        out.writeLong(arrival.millis());
         writtenBytes = file.position();
     }
 
-    WatchResponse remove() throws IOException {
-        WatchResponse oldest = WatchResponse
-                .parseDelimitedFrom(Channels.newInputStream(file.position(readBytes)));
+    Arrival remove() throws IOException {
+        var in = new DataInputStream(Channels.newInputStream(file.position(readBytes)));
+        Arrival oldest = new Arrival(WatchResponse.parseDelimitedFrom(in), in.readLong());
         readBytes = file.position();
         if (isEmpty()) {
             file.truncate(0);

@@ -41,6 +41,11 @@ public final class UserReader {
                 .setRevision(status.getAuthRevision()).build();
     }
 
+    /** The {@link #stamp} of these users. */
+    public static Users stampOf(Users users) {
+        return users.toBuilder().clearUsers().clearRoles().build();
+    }
+
     /* etcd 3.4 has no AuthStatus. It logs each failed log-in, so this tries one only if the answer may have changed. */
     private Users stampOfEtcd34() {
         long revision = revision(side);
@@ -71,7 +76,7 @@ public final class UserReader {
     public Users all() {
         Users stamp = stamp();
         if (!side.hasRunSince(runs)
-                || !stamp.equals(known.toBuilder().clearUsers().clearRoles().build())) {
+                || !stamp.equals(stampOf(known))) {
             remember(read(stamp));
         }
         return known;

@@ -8,6 +8,7 @@ import io.jangada.api.auth.Permission;
 import io.jangada.api.auth.Role;
 import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
+import io.jangada.remote.internal.reader.Changes;
 import org.junit.jupiter.api.Test;
 
 /** The source may send values of an enum that this program does not know. */
@@ -22,7 +23,7 @@ class UnknownTypesTest {
 
     @Test
     void eventDoesNotBecomeADeletion() {
-        assertThatThrownBy(() -> Step.isPut(Event.newBuilder().setTypeValue(2).build()))
+        assertThatThrownBy(() -> Changes.isPut(Event.newBuilder().setTypeValue(2).build()))
                 .hasMessageContaining("unknown type 2");
     }
 }

@@ -10,6 +10,9 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.remote.internal.reader.Changes.Revision;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,9 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangesTest {
     private static final Deadline NOW = Calls.deadline(Duration.ZERO);
 
+    private final AtomicLong millis = new AtomicLong();
+    private final InstantSource clock = () -> Instant.ofEpochMilli(millis.addAndGet(100));
+
     @Test
     void eventsBeyondTheMemoryWaitInAFileAndKeepTheirOrder(@TempDir Path folder) {
-        try (Changes changes = new Changes("source", 0, folder, Changes.SPOOL_BYTES_MAX)) {
+        try (Changes changes = new Changes("source", 0, folder, Changes.SPOOL_BYTES_MAX, clock)) {
             LongStream.rangeClosed(1, 10).forEach(
                     revision -> changes.onNext(response(Changes.MEMORY_BYTES_MAX / 2, revision)));
             changes.onCompleted();
@@ -29,6 +35,8 @@ class ChangesTest {
                     2L);
             assertThat(changes.after(6, 100, NOW)).extracting(Revision::number).containsExactly(7L,
                     8L);
+            assertThat(changes.after(6, 100, NOW)).extracting(Revision::arrivalMillis)
+                    .containsExactly(700L, 800L);
             assertThat(LongStream.rangeClosed(0, 11).filter(changes::continues)).containsExactly(6L,
                     7L, 8L, 9L);
             assertThat(changes.after(9, 100, NOW)).extracting(Revision::number)
@@ -40,7 +48,7 @@ class ChangesTest {
 
     @Test
     void aFullFileEndsTheWatchAndKeepsItsEvents(@TempDir Path folder) {
-        try (Changes changes = new Changes("source", 0, folder, 2_000)) {
+        try (Changes changes = new Changes("source", 0, folder, 2_000, clock)) {
             changes.onNext(response(Changes.MEMORY_BYTES_MAX, 1));
             LongStream.rangeClosed(2, 5)
                     .forEach(revision -> changes.onNext(response(1_000, revision)));
@@ -56,7 +64,7 @@ class ChangesTest {
 
     @Test
     void nothingAfterAGapIsHandedOut(@TempDir Path folder) {
-        try (Changes changes = new Changes("source", 4, folder, Changes.SPOOL_BYTES_MAX)) {
+        try (Changes changes = new Changes("source", 4, folder, Changes.SPOOL_BYTES_MAX, clock)) {
             changes.onNext(response(1, 5, 5, 6));
             changes.onNext(response(1, 8));
             changes.onNext(response(1, 7));

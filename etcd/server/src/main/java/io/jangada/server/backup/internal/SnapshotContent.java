@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the parts of a snapshot one by one, without a store (etcd: server/storage/schema). Blocks. The caller closes the file. */
@@ -47,6 +48,13 @@ public record SnapshotContent(FileChannel file, long bytes) {
         }
     }
 
+    /** The revision of the state. This reads the whole history. */
+    public long revision() {
+        AtomicLong last = new AtomicLong(1);
+        history((key, value) -> last.set(key.getLong()));
+        return Math.max(last.get(), compactRevision());
+    }
+
     /** 0 if the cluster has never compacted. */
     public long compactRevision() {
         Map<String, ByteString> meta = named("meta");
@@ -71,7 +79,7 @@ public record SnapshotContent(FileChannel file, long bytes) {
         return users.build();
     }
 
-    private Map<String, ByteString> named(String bucket) {
+    Map<String, ByteString> named(String bucket) {
         Map<String, ByteString> rows = new HashMap<>();
         read(bucket, (key, value) -> rows.put(ByteString.copyFrom(key).toStringUtf8(),
                 ByteString.copyFrom(value)));

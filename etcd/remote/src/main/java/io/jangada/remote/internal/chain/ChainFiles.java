@@ -1,0 +1,151 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.chain;
+
+import com.google.common.io.CountingOutputStream;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupManifest;
+import io.jangada.remote.internal.chain.FileName.Kind;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.server.backup.SnapshotFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** Reads and writes the files of chains. Each read checks its file, and each write reads it back. Thread-safe. */
+public record ChainFiles(Destination destination, Progress progress) {
+    /** Lists all chains, the oldest first. */
+    public List<Chain> chains() throws IOException {
+        List<Chain> chains = new ArrayList<>();
+        for (long number : destination.folders().stream()
+                .flatMap(folder -> FileName.chainOf(folder).stream()).sorted().toList()) {
+            chains.add(chain(number, 0));
+        }
+        chains.removeIf(chain -> chain.files().isEmpty());
+        return chains;
+    }
+
+    /** Lists the files of one chain, from the number {@code first} on. */
+    public Chain chain(long number, long first) throws IOException {
+        Map<FileName, Long> sizes = new HashMap<>();
+        destination.files(FileName.folder(number), FileName.prefix(first))
+                .forEach((file, bytes) -> FileName.parse(number, file)
+                        .ifPresent(name -> sizes.put(name, bytes)));
+        return new Chain(this, number, sizes);
+    }
+
+    public Segment segment(FileName file) throws IOException {
+        return Segment.unpack(file, read(file));
+    }
+
+    BackupManifest manifest(FileName file) throws IOException {
+        return parse(file, Packing.unpack(file, read(file)), BackupManifest.parser(),
+                BackupManifest::getHeader);
+    }
+
+    static <M> M parse(FileName file, Packing.Unpacked unpacked, Parser<M> parser,
+            Function<M, BackupHeader> header) throws DamagedFileException {
+        try {
+            M message = parser.parseFrom(unpacked.message());
+            FileName own = FileName.of(header.apply(message), file.kind());
+            if (!own.equals(file)) {
+                throw new DamagedFileException(file, "has the content of " + own);
+            }
+            return message;
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new DamagedFileException(file, malformed);
+        }
+    }
+
+    private ByteString read(FileName file) throws IOException {
+        try (InputStream in = destination.read(file.toString())) {
+            return Packing.readLimited(in);
+        } catch (NoSuchFileException missing) {
+            throw new DamagedFileException(file, missing);
+        }
+    }
+
+    /** Stores {@code segment}; false if its name holds something else, or nothing, afterwards. Idempotent. */
+    public boolean append(Segment segment) throws IOException {
+        return store(FileName.of(segment.header(), Kind.SEGMENT), segment.packed());
+    }
+
+    private boolean store(FileName file, ByteString packed) throws IOException {
+        try {
+            destination.create(file.toString(), packed::writeTo);
+        } catch (FileAlreadyExistsException ignored) {
+            // An earlier try may have succeeded.
+        }
+        try {
+            return read(file).equals(packed);
+        } catch (DamagedFileException ignored) {
+            return false;
+        }
+    }
+
+    /** Stores a snapshot, and then its manifest, to which this adds the size and the checksum. */
+    public BackupManifest addSnapshot(InputStream snapshot, BackupManifest.Builder manifest)
+            throws IOException {
+        FileName file = FileName.of(manifest.getHeader(), Kind.SNAPSHOT);
+        destination.create(file.toString(), out -> {
+            CountingOutputStream counted = new CountingOutputStream(out);
+            try (OutputStream packed = new Packing.Gzip(counted)) {
+                manifest.setSha256(copy(snapshot, packed, "writing " + file));
+            }
+            manifest.setPackedBytes(counted.getCount());
+        });
+        BackupManifest whole = manifest.build();
+        try {
+            unpackSnapshot(whole, OutputStream.nullOutputStream());
+        } catch (IOException unproven) {
+            destination.delete(file.toString()); // Or each retry would leave one.
+            throw unproven;
+        }
+        FileName ofManifest = FileName.of(whole.getHeader(), Kind.MANIFEST);
+        if (!store(ofManifest, Packing.pack(whole))) {
+            throw new DamagedFileException(ofManifest, "does not read back as it was written");
+        }
+        return whole;
+    }
+
+    /** Writes the snapshot of {@code manifest} to {@code out}. If this fails, discard those bytes. */
+    public void unpackSnapshot(BackupManifest manifest, OutputStream out) throws IOException {
+        FileName file = FileName.of(manifest.getHeader(), Kind.SNAPSHOT);
+        try (InputStream packed = destination.read(file.toString());
+                InputStream in = new GZIPInputStream(packed, Packing.BUFFER_BYTES)) {
+            if (!copy(in, out, "reading " + file).equals(manifest.getSha256())) {
+                throw new DamagedFileException(file, "is damaged: its SHA-256 is wrong");
+            }
+        } catch (NoSuchFileException | ZipException | EOFException malformed) {
+            throw new DamagedFileException(file, malformed);
+        }
+    }
+
+    /* Returns the SHA-256 of the bytes. */
+    private ByteString copy(InputStream in, OutputStream out, String activity) throws IOException {
+        MessageDigest digest = SnapshotFile.sha256();
+        LongConsumer meter = progress.meter(activity);
+        byte[] buffer = new byte[Packing.BUFFER_BYTES];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            digest.update(buffer, 0, count);
+            out.write(buffer, 0, count);
+            meter.accept(count);
+        }
+        return ByteString.copyFrom(digest.digest());
+    }
+}

@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.destination;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps files that never change, and that only their owner may read. A file's name is {@code FOLDER/FILE}. {@code toString} gives DEST for
+ * messages. Thread-safe; each call blocks.
+ */
+public interface Destination extends AutoCloseable {
+    /** Writes the bytes of a new file. It does not close the stream. */
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** The names of the folders, in any order. */
+    List<String> folders() throws IOException;
+
+    /** The sizes of the files in {@code folder} whose own names sort after {@code after}, by those names. Empty for a missing folder. */
+    Map<String, Long> files(String folder, String after) throws IOException;
+
+    /**
+     * Opens a file.
+     *
+     * @throws NoSuchFileException only if the destination answers, and lacks the file
+     */
+    InputStream read(String name) throws IOException;
+
+    /**
+     * Creates a durable file, which appears whole or not at all. After a failure, the file may exist.
+     *
+     * @throws FileAlreadyExistsException if the name is taken; that file stays as it is
+     * @throws AccessDeniedException if the user may not write here
+     */
+    void create(String name, Content content) throws IOException;
+
+    /** Deletes a file if it exists. A folder goes with its last file. */
+    void delete(String name) throws IOException;
+
+    /** Deletes the unfinished files that other processes have begun in {@code folder}. If one still writes, its {@link #create} fails. */
+    void deleteUnfinished(String folder) throws IOException;
+
+    @Override
+    void close();
+}
