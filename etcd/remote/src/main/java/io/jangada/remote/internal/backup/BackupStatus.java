@@ -1,0 +1,63 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.api.internal.BackupHeader;
+
+/** The figures of a running backup, for its metrics. Thread-safe: one lock. */
+public final class BackupStatus {
+    private BackupHeader stored = BackupHeader.getDefaultInstance();
+    private BackupHeader snapshot = BackupHeader.getDefaultInstance();
+    private BackupHeader restorable = BackupHeader.getDefaultInstance();
+    private long failureCount;
+    private long gapCount;
+
+    /** The destination has this segment, which ends a round. */
+    synchronized void stored(BackupHeader segment) {
+        stored = segment;
+        if (snapshot.getChain() == stored.getChain()) {
+            restorable = stored;
+        }
+    }
+
+    /** The destination has this snapshot, and all segments after it. */
+    synchronized void hasSnapshot(BackupHeader newest) {
+        snapshot = newest;
+        stored(stored);
+    }
+
+    /** No snapshot reaches the end of this chain. */
+    synchronized void lacksSnapshot(long chain) {
+        if (snapshot.getChain() == chain) {
+            snapshot = BackupHeader.getDefaultInstance();
+            restorable = snapshot;
+        }
+    }
+
+    synchronized void failed() {
+        failureCount++;
+    }
+
+    synchronized void leftGap() {
+        gapCount++;
+    }
+
+    /** The chain, revision and time of the newest moment that is known to be restorable; all 0 if there is none. */
+    public synchronized BackupHeader restorable() {
+        return restorable;
+    }
+
+    /** The time of the newest snapshot; 0 if none is known. */
+    public synchronized long snapshotMillis() {
+        return snapshot.getTimeMillis();
+    }
+
+    /** How often the source or the destination has failed. */
+    public synchronized long failureCount() {
+        return failureCount;
+    }
+
+    /** How often this command could not continue a chain, and began a new one. */
+    public synchronized long gapCount() {
+        return gapCount;
+    }
+}
