@@ -1,0 +1,132 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.restore;
+
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.output.TerminalText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The chains of a destination. It finds the one that has a moment, or refuses with the choices. */
+public final class Catalog {
+    private static final int PROBLEMS_SHOWN_MAX = 5;
+
+    private final ChainFiles files;
+    private final Moments moments;
+    private final List<Chain> chains;
+
+    private Catalog(ChainFiles files, Moments moments, List<Chain> chains) {
+        this.files = files;
+        this.moments = moments;
+        this.chains = chains;
+    }
+
+    /**
+     * Lists the destination.
+     *
+     * @param only the number of the one chain to use; 0 for all
+     * @throws CommandFailure if there is no such chain, or none at all
+     */
+    public static Catalog of(ChainFiles files, Moments moments, long only) throws IOException {
+        List<Chain> all = files.chains();
+        if (all.isEmpty()) {
+            throw CommandFailure.error(files.destination()
+                    + " has no backup: it lacks folders such as " + FileName.folder(1));
+        }
+        List<Chain> chosen = all.stream().filter(chain -> only == 0 || chain.number() == only)
+                .toList();
+        if (chosen.isEmpty()) {
+            throw CommandFailure.error(files.destination() + " has no chain " + only + ", only "
+                    + all.stream().map(Chain::number).toList());
+        }
+        return new Catalog(files, moments, chosen);
+    }
+
+    /** The coverage of each chain, the oldest first, without the files that have turned out to be damaged. */
+    public List<Coverage> coverages() throws IOException {
+        List<Coverage> coverages = new ArrayList<>();
+        for (Chain chain : chains) {
+            coverages.add(Coverage.of(chain));
+        }
+        return coverages;
+    }
+
+    /**
+     * Fetches the state at {@code moment}. If a file is damaged, this tries the other snapshots of the same chain.
+     *
+     * @throws CommandFailure if the moment is ambiguous or not covered
+     */
+    public PastState fetch(Moment moment, Path tempDir) throws IOException {
+        Chain chain = chainOf(moment);
+        while (true) {
+            Optional<Span> span = Coverage.of(chain).spanOf(moment);
+            if (span.isEmpty()) {
+                throw notCovered(moment);
+            }
+            try {
+                return PastState.fetch(files,
+                        new Replay(chain.manifest(span.get().start().getNumber()), span.get(),
+                                moment, moments),
+                        tempDir);
+            } catch (DamagedFileException damaged) {
+                files.progress().say("warning: " + damaged.getMessage());
+                chain.exclude(damaged);
+            }
+        }
+    }
+
+    private Chain chainOf(Moment moment) throws IOException {
+        List<Coverage> all = coverages();
+        List<Coverage> found = all.stream().filter(one -> one.claims(moment, all.getLast()))
+                .toList();
+        if (found.isEmpty()) {
+            found = all.stream().filter(one -> one.spanOf(moment).isPresent()).toList();
+        }
+        if (found.isEmpty()) {
+            throw notCovered(moment);
+        }
+        if (found.size() > 1) {
+            throw CommandFailure.error(
+                    moments.text(moment) + " is ambiguous. Choose a chain with --chain:",
+                    choices(found));
+        }
+        return found.getFirst().chain();
+    }
+
+    private CommandFailure notCovered(Moment moment) throws IOException {
+        return CommandFailure.error("the backup does not cover " + moments.text(moment)
+                + ". Choose with --at and --chain:", choices(coverages()));
+    }
+
+    private List<String> choices(List<Coverage> coverages) {
+        return coverages.stream().flatMap(one -> describe(one).stream()).toList();
+    }
+
+    /** The chain in words, as lines that are safe for a terminal. */
+    public List<String> describe(Coverage coverage) {
+        List<String> lines = new ArrayList<>();
+        lines.add("chain " + coverage.chain().number() + " of cluster "
+                + GoText.id(coverage.cluster()));
+        lines.add("  began:    " + coverage.reason());
+        Span.joined(coverage.spans())
+                .forEach(span -> lines.add("  restores: " + moments.text(span)));
+        if (coverage.spans().isEmpty()) {
+            lines.add("  restores: nothing, because it has no complete snapshot");
+        }
+        List<String> problems = coverage.chain().problems();
+        problems.stream().limit(PROBLEMS_SHOWN_MAX)
+                .forEach(problem -> lines.add("  problem:  " + problem));
+        if (problems.size() > PROBLEMS_SHOWN_MAX) {
+            lines.add("  problem:  and " + (problems.size() - PROBLEMS_SHOWN_MAX) + " more");
+        }
+        return lines.stream().map(TerminalText::line).toList();
+    }
+}
