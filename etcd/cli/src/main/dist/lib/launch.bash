@@ -38,9 +38,11 @@ if [[ $command == -* && " $* " == *" bench "* ]]; then # Flags may stand before 
   command=bench
 elif [[ $command == -* && " $* " == *" migrate "* ]]; then
   command=migrate
+elif [[ $command == -* && " $* " == *" backup "* ]]; then
+  command=backup
 fi
 case "$command" in
-  server | snapshot | etcdutl | train | bench | migrate)
+  server | snapshot | etcdutl | train | bench | migrate | backup)
     recorded=server
     options+=("${server_options[@]}")
     size_for_server

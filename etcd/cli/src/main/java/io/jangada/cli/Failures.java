@@ -37,6 +37,7 @@ final class Failures {
             if (!known.text().isEmpty()) {
                 StandardError.say(prefix + known.text());
             }
+            known.details().forEach(StandardError::say);
             return known.exitCode();
         }
         Throwable told = failure instanceof UncheckedIOException && failure.getCause() != null

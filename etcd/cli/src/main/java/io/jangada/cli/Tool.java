@@ -30,6 +30,7 @@ import io.jangada.cli.command.TraceCommand;
 import io.jangada.cli.command.TxnCommand;
 import io.jangada.cli.command.UserCommand;
 import io.jangada.cli.command.WatchCommand;
+import io.jangada.cli.internal.backup.BackupCommand;
 import io.jangada.cli.internal.groups.GroupsCommand;
 import io.jangada.cli.internal.rollout.RolloutCommand;
 import java.util.Arrays;
@@ -61,7 +62,8 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     /** Commands for clusters that etcd does not have. */
     private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
             TopCommand.class,
-            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class);
+            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class,
+            BackupCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);
     private static final List<Class<?>> OF_THE_BUILD = List.of(TrainCommand.class,

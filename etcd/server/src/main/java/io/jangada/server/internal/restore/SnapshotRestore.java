@@ -59,11 +59,7 @@ public final class SnapshotRestore {
     /** Restores one member. {@code Restoration.restore} describes the arguments and the exceptions. */
     public static SnapshotStatus run(ServerConfig config, Path snapshot, boolean skipDigest,
             RevisionBump bump) throws StartException, IOException {
-        try {
-            config.checkInitialCluster();
-        } catch (ConfigException refused) {
-            throw StartErrors.because(refused);
-        }
+        checkInitialCluster(config);
         try (SnapshotFile file = SnapshotFile.open(snapshot)) {
             if (!skipDigest) {
                 file.checkDigest();
@@ -71,6 +67,22 @@ public final class SnapshotRestore {
             SnapshotStatus status = file.status();
             new SnapshotRestore(config, bump).restore(file, status);
             return status;
+        }
+    }
+
+    /** Refuses what {@link #run} would refuse for any snapshot, without a change: wrong flags, and a used data directory. */
+    public static void check(ServerConfig config, RevisionBump bump)
+            throws StartException, IOException {
+        checkInitialCluster(config);
+        SnapshotRestore restore = new SnapshotRestore(config, bump);
+        restore.requireEmpty(restore.dataDir, "data directory");
+    }
+
+    private static void checkInitialCluster(ServerConfig config) throws StartException {
+        try {
+            config.checkInitialCluster();
+        } catch (ConfigException refused) {
+            throw StartErrors.because(refused);
         }
     }
 

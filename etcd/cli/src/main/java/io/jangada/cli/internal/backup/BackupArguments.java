@@ -1,0 +1,48 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.restore.Catalog;
+import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.restore.Verification;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneId;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The backup that a command reads. */
+final class BackupArguments {
+    @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
+    private String dest = "";
+
+    @Option(names = "--chain", paramLabel = "N", description = "Use only this chain.")
+    private long chain;
+
+    @Mixin
+    private DestinationOptions options = new DestinationOptions();
+
+    private final Moments moments = new Moments(Clock.system(ZoneId.systemDefault()));
+    private final Progress progress = new Progress(StandardError::say);
+
+    Destination open() throws IOException {
+        return options.open(dest);
+    }
+
+    Catalog catalog(Destination destination) throws IOException {
+        return Catalog.of(new ChainFiles(destination, progress), moments, chain);
+    }
+
+    Verification.Result verify(Destination destination, Path tempDir) throws IOException {
+        return new Verification(new ChainFiles(destination, progress), moments, tempDir).run(chain);
+    }
+
+    Moments moments() {
+        return moments;
+    }
+}

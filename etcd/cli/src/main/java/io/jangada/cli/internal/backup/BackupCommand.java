@@ -1,0 +1,10 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import picocli.CommandLine.Command;
+
+/** The commands for continuous backups. */
+@Command(name = "backup", description = "Keep a continuous backup of Jangada or etcd, and restore any moment of it.", subcommands = {
+    BackupRunCommand.class, BackupListCommand.class, BackupVerifyCommand.class,
+    BackupRestoreCommand.class}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
+public final class BackupCommand {}

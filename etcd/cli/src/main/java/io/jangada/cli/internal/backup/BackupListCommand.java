@@ -1,0 +1,33 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.cli.print.Format;
+import io.jangada.cli.print.Printer;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.restore.Catalog;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Prints the chains of a backup. It reads only a few files of each. */
+@Command(name = "list", description = "Show which revisions and times a backup can restore, and its gaps.", mixinStandardHelpOptions = true)
+final class BackupListCommand implements Callable<Integer> {
+    @Mixin
+    private BackupArguments backup = new BackupArguments();
+
+    @Option(names = {"-w",
+        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "simple or json (default: ${DEFAULT-VALUE}).")
+    private String format = "simple";
+
+    @Override
+    public Integer call() throws IOException {
+        Printer printer = new Printer(Format.named(format), false, System.out);
+        try (Destination destination = backup.open()) {
+            Catalog catalog = backup.catalog(destination);
+            printer.print(new ChainsAnswer(catalog, catalog.coverages(), backup.moments()));
+        }
+        return 0;
+    }
+}

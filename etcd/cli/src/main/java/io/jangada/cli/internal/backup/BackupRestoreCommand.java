@@ -1,0 +1,115 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.restore.Moment;
+import io.jangada.remote.internal.restore.PastState;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Builds a snapshot of one moment of a backup, and restores it as {@code snapshot restore} does. */
+@Command(name = "restore", description = "Create a member's data directory, or a snapshot file, with the state of any moment. Needs no cluster.", mixinStandardHelpOptions = true)
+final class BackupRestoreCommand implements Callable<Integer> {
+    @Mixin
+    private BackupArguments backup = new BackupArguments();
+
+    @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "A revision, a time such as 10m, 14:05 or 2026-03-01T13:05:30Z, or latest (default: ${DEFAULT-VALUE}).")
+    private String at = "";
+
+    @Option(names = "--to-file", paramLabel = "FILE", description = "Only write a snapshot file, for \"snapshot restore\" of Jangada or etcd.")
+    private @Nullable Path toFile;
+
+    @Mixin
+    private RestoreOptions member = new RestoreOptions();
+
+    @Mixin
+    private TempDirOption tempDir = new TempDirOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws ConfigException, StartException, IOException {
+        Moment moment = backup.moments().parse(at);
+        if (toFile != null) {
+            checkFile(toFile);
+            withSnapshot(moment, toFile.toAbsolutePath().resolveSibling(""),
+                    part -> Files.move(part, Objects.requireNonNull(toFile)));
+            System.out.println("Snapshot saved at " + toFile);
+            return 0;
+        }
+        if (member.hasPeers() && moment instanceof Moment.AtTime time && time.isRelative()) {
+            throw CommandFailure.badArguments("--at " + GoText.quoted(at)
+                    + " would be another moment for each member: use --at "
+                    + backup.moments().text(moment) + " for all");
+        }
+        member.check();
+        withSnapshot(moment, tempDir.path(),
+                snapshot -> member.restore(snapshot, false, "the backup"));
+        return 0;
+    }
+
+    private void checkFile(Path file) {
+        for (OptionSpec ofMember : CommandSpec.forAnnotatedObject(new RestoreOptions()).options()) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(ofMember.longestName())) {
+                throw CommandFailure.badArguments(ofMember.longestName()
+                        + " has no effect with --to-file: give it to \"snapshot restore\"");
+            }
+        }
+        if (Files.exists(file)) {
+            throw CommandFailure.badArguments("--to-file " + file + " exists already");
+        }
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
+            throw CommandFailure
+                    .badArguments("the directory of --to-file " + file + " does not exist");
+        }
+    }
+
+    private interface Use {
+        void of(Path snapshot) throws ConfigException, StartException, IOException;
+    }
+
+    private void withSnapshot(Moment moment, Path directory, Use use)
+            throws ConfigException, StartException, IOException {
+        Path part = Files.createTempFile(directory, "jangada-restore-", ".part");
+        part.toFile().deleteOnExit();
+        try {
+            String reached = write(moment, part);
+            use.of(part);
+            System.out.println(reached);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /* Returns the reached state in words. */
+    private String write(Moment moment, Path file) throws IOException {
+        try (Destination destination = backup.open();
+                PastState state = backup.catalog(destination).fetch(moment, tempDir.path());
+                FileChannel out = FileChannel.open(file, StandardOpenOption.READ,
+                        StandardOpenOption.WRITE)) {
+            state.writeSnapshot(out);
+            out.force(true);
+            return "reached revision " + state.revision() + " of chain " + state.chain()
+                    + (state.timeMillis() == 0
+                            ? ", with the users and leases of a later snapshot"
+                            : ", as of " + backup.moments().text(state.timeMillis()));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.cli.client.ClientOptions;
+import io.jangada.remote.internal.backup.Backup;
+import io.jangada.remote.internal.backup.BackupSettings;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.restore.Moments;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** See {@link Backup}. */
+@Command(name = "run", description = "Save full snapshots on a schedule, and every revision between them. Runs until you stop it.", mixinStandardHelpOptions = true)
+final class BackupRunCommand implements Callable<Integer> {
+    private static final Duration DURATION_MIN = Duration.ofSeconds(1);
+    private static final Duration STOP_MAX = Duration.ofSeconds(20);
+
+    @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
+    private String dest = "";
+
+    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "How far the backup may be behind the cluster (default: ${DEFAULT-VALUE}).")
+    private String lagMax = "";
+
+    @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "The time between two full snapshots (default: ${DEFAULT-VALUE}).")
+    private String snapshotInterval = "";
+
+    @Option(names = "--keep", paramLabel = "DURATION", defaultValue = "7d", description = "How long each moment stays restorable (default: ${DEFAULT-VALUE}).")
+    private String keep = "";
+
+    @Mixin
+    private TempDirOption tempDir = new TempDirOption();
+
+    @Mixin
+    private DestinationOptions options = new DestinationOptions();
+
+    @Mixin
+    private ClientOptions source = new ClientOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        BackupSettings settings = new BackupSettings(duration("--max-lag", lagMax),
+                duration("--snapshot-interval", snapshotInterval),
+                duration("--keep", keep), tempDir.path(), InstantSource.system());
+        if (settings.keep().compareTo(settings.snapshotInterval()) < 0) { // "--keep 3m" may be meant as months.
+            throw CommandFailure.badArguments(
+                    "--keep is " + keep + ", less than --snapshot-interval " + snapshotInterval);
+        }
+        return source.run((client, ignored) -> {
+            try (Destination destination = options.create(dest)) {
+                runUntilSignal(new Backup(client,
+                        new ChainFiles(destination, new Progress(System.out::println)), settings));
+            }
+        });
+    }
+
+    private static Duration duration(String flag, String text) {
+        return Moments.duration(text).filter(value -> value.compareTo(DURATION_MIN) >= 0)
+                .orElseThrow(() -> CommandFailure
+                        .badArguments(flag + " is " + GoText.quoted(text)
+                                + ", not a duration of at least 1s, such as 90s, 6h or 7d"));
+    }
+
+    /* After SIGTERM or SIGINT, the JVM waits for the last round. */
+    private static void runUntilSignal(Backup backup) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            backup.stop();
+            ended.completeOnTimeout(false, STOP_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+        }, "backup-stop"));
+        try {
+            backup.run();
+        } finally {
+            ended.complete(true);
+        }
+    }
+}

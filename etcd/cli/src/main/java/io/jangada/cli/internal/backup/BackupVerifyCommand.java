@@ -1,0 +1,40 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.restore.Coverage;
+import io.jangada.remote.internal.restore.Verification;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** See {@link Verification}. */
+@Command(name = "verify", description = "Read every file of a backup, and try to build its latest state. Fails if a file is damaged or missing.", mixinStandardHelpOptions = true)
+final class BackupVerifyCommand implements Callable<Integer> {
+    @Mixin
+    private BackupArguments backup = new BackupArguments();
+
+    @Mixin
+    private TempDirOption tempDir = new TempDirOption();
+
+    @Override
+    public Integer call() throws IOException {
+        try (Destination destination = backup.open()) {
+            Verification.Result result = backup.verify(destination, tempDir.path());
+            List<Coverage> coverages = result.catalog().coverages();
+            coverages.forEach(
+                    coverage -> result.catalog().describe(coverage).forEach(System.out::println));
+            if (!result.problems().isEmpty()) {
+                throw CommandFailure.error("the backup is not intact:", result.problems());
+            }
+            BackupHeader end = coverages.getLast().spans().getLast().end();
+            System.out.println("the backup is intact, and ends at revision " + end.getRevision()
+                    + ", " + backup.moments().text(end.getTimeMillis()));
+        }
+        return 0;
+    }
+}

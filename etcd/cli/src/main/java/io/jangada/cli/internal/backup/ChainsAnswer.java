@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.cli.print.Answer;
+import io.jangada.cli.print.Lines;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.restore.Catalog;
+import io.jangada.remote.internal.restore.Coverage;
+import io.jangada.remote.internal.restore.Moments;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The chains of a backup, with their snapshots and the moments that they restore. */
+record ChainsAnswer(Catalog catalog, List<Coverage> coverages, Moments moments) implements Answer {
+    @Override
+    public void simple(Lines lines) {
+        for (Coverage coverage : coverages) {
+            catalog.describe(coverage).forEach(lines::line);
+            coverage.spans()
+                    .forEach(span -> lines.line("  snapshot: " + snapshot(span) + ", revision "
+                            + span.start().getRevision() + ", "
+                            + moments.text(span.start().getTimeMillis())));
+            lines.line("  size:     " + GoText.size(bytes(coverage)));
+        }
+    }
+
+    @Override
+    public Object json() {
+        return coverages.stream().map(coverage -> new TreeMap<>(Map.of("chain",
+                coverage.chain().number(), "cluster", GoText.id(coverage.cluster()),
+                "began", coverage.reason(), "bytes", bytes(coverage), "problems",
+                coverage.chain().problems(),
+                "restores", Span.joined(coverage.spans()).stream().map(this::rangeJson).toList(),
+                "snapshots", coverage.spans().stream().map(this::snapshotJson).toList()))).toList();
+    }
+
+    private Map<String, Object> rangeJson(Span span) {
+        return new TreeMap<>(Map.of("firstRevision", span.historyRevision(), "lastRevision",
+                span.end().getRevision(),
+                "firstTime", moments.text(span.start().getTimeMillis()), "lastTime",
+                moments.text(span.end().getTimeMillis())));
+    }
+
+    private Map<String, Object> snapshotJson(Span span) {
+        return new TreeMap<>(Map.of("file", snapshot(span), "revision", span.start().getRevision(),
+                "time", moments.text(span.start().getTimeMillis())));
+    }
+
+    private static String snapshot(Span span) {
+        return FileName.of(span.start(), FileName.Kind.SNAPSHOT).toString();
+    }
+
+    private static long bytes(Coverage coverage) {
+        return coverage.chain().files().values().stream().mapToLong(Long::longValue).sum();
+    }
+}

@@ -1,0 +1,126 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.server.Restoration;
+import io.jangada.server.StartException;
+import io.jangada.server.backup.RevisionBump;
+import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.restore.SnapshotRestore;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The member that a restore creates, with the flags of etcd's restore. */
+public final class RestoreOptions {
+    private static final long PROGRESS_SECONDS = 5;
+
+    @Option(names = "--name", defaultValue = "default", description = "The member's name (default: ${DEFAULT-VALUE}).")
+    private String name = "";
+
+    @Option(names = "--data-dir", defaultValue = "", description = "The directory to make (default: NAME.etcd).")
+    private String dataDir = "";
+
+    @Option(names = "--wal-dir", defaultValue = "", description = "The directory for the write-ahead log, if it is not in the data directory.")
+    private String walDir = "";
+
+    @Option(names = "--initial-cluster", defaultValue = "", description = "All members of the new cluster, as NAME=URL,… (default: this one).")
+    private String initialCluster = "";
+
+    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Distinguishes clusters that have the same addresses (default: ${DEFAULT-VALUE}).")
+    private String initialClusterToken = "";
+
+    @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "How other members will reach this one (default: ${DEFAULT-VALUE}).")
+    private String initialAdvertisePeerUrls = "";
+
+    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Skip N revisions, for clients that have seen more than the snapshot has; with --mark-compacted (default: ${DEFAULT-VALUE}).")
+    private long bumpRevision;
+
+    @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, so that watches of old revisions end; with --bump-revision.")
+    private boolean markCompacted;
+
+    /** Refuses wrong flags and a used data directory, before a long download. */
+    void check() throws ConfigException, StartException, IOException {
+        SnapshotRestore.check(config(), bump());
+    }
+
+    boolean hasPeers() {
+        return initialCluster.contains(",");
+    }
+
+    /**
+     * Creates the data directory from {@code file}, and reports that.
+     *
+     * @param origin names the file in the report
+     */
+    public void restore(Path file, boolean skipHashCheck, String origin)
+            throws ConfigException, StartException, IOException {
+        RevisionBump bump = bump();
+        SnapshotStatus status;
+        try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            Future<?> progress = timer.scheduleWithFixedDelay(
+                    () -> StandardError.say("restoring: " + target() + " has "
+                            + GoText.size(bytes(target().toFile()))),
+                    PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+            status = Restoration.restore(config(), file, skipHashCheck, bump);
+            progress.cancel(false);
+        }
+        System.out.println("restored " + origin + " to " + target() + ": revision "
+                + status.revision() + ", " + status.rows() + " rows");
+        String members = initialCluster.isEmpty()
+                ? name + "=" + initialAdvertisePeerUrls
+                : initialCluster;
+        for (String member : members.split(",", -1)) {
+            StandardError.say("added member " + member); // Scripts wait for this line of etcdutl's.
+        }
+    }
+
+    /* Files come and go meanwhile, which java.io tolerates. */
+    private static long bytes(File file) {
+        File[] content = file.listFiles();
+        return content == null
+                ? file.length()
+                : Stream.of(content).mapToLong(RestoreOptions::bytes).sum();
+    }
+
+    private Path target() {
+        return Path.of(dataDir.isEmpty() ? name + ".etcd" : dataDir);
+    }
+
+    private ServerConfig config() throws ConfigException {
+        ServerConfig.Builder builder = ServerConfig.builder(name, target())
+                .initialAdvertisePeerUrls(initialAdvertisePeerUrls)
+                .initialClusterToken(initialClusterToken);
+        if (!walDir.isEmpty()) {
+            builder.walDir(Path.of(walDir));
+        }
+        if (!initialCluster.isEmpty()) {
+            builder.initialCluster(initialCluster);
+        }
+        return builder.buildForRestore();
+    }
+
+    /* The two flags belong together. With --bump-revision alone, an old watch would continue and silently miss changes; with
+     * --mark-compacted alone, all watches would end without need. */
+    private RevisionBump bump() {
+        if (markCompacted != (bumpRevision != 0)) {
+            throw CommandFailure.badArguments(
+                    "--mark-compacted is required if --bump-revision > 0, and disallowed otherwise");
+        }
+        try {
+            return new RevisionBump(bumpRevision, markCompacted);
+        } catch (IllegalArgumentException refused) {
+            throw CommandFailure.badArguments("--bump-revision: " + refused.getMessage());
+        }
+    }
+}
