@@ -1,0 +1,40 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Mistyped backup commands get one line, and leave nothing behind. */
+class BackupArgumentsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            run @/b --keep 7                     | --keep is "7", not a duration of at least 1s
+            run @/b --keep 3m                    | --keep is 3m, less than --snapshot-interval 6h
+            run @/b --max-lag 0                  | --max-lag is "0"
+            run @/b --temp-dir @/none            | none is not a directory
+            run @/none/b                         | none does not exist
+            run gs://bucket                      | "gs://bucket"
+            list @/none                          | none does not exist
+            verify @                             | has no backup
+            restore @ --at noon                  | --at "noon" is neither a revision nor a time
+            restore @ --to-file @                | exists already
+            restore @ --to-file @/f              | has no backup
+            restore @ --to-file @/f --name m1    | --name has no effect with --to-file
+            restore @ --bump-revision 5          | --mark-compacted is required
+            restore @ --data-dir @/..            | is not empty
+            restore @ --at 10m --initial-cluster a=http://a:1,b=http://b:1 | would be another moment for each member
+            """)
+    void isRefused(String arguments, String reason, @TempDir Path folder) {
+        Program.Result result = Program.here(Stream.of(("backup " + arguments).split(" ", -1))
+                .map(word -> word.replace("@", folder.toString())).toArray(String[]::new));
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.output()).contains(reason).hasLineCount(1);
+        assertThat(folder).isEmptyDirectory();
+    }
+}
