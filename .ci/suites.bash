@@ -2,7 +2,7 @@
 # The suites that the gate may leave out, and the record of the last commit on which everything passed.
 
 # The tests of these suites have the suite's name as a tag. A thorough test without such a tag always runs.
-tagged_suites=(tlc program moves older-upgrades)
+tagged_suites=(tlc program moves backups older-upgrades)
 # These suites have such a tag too, and a module that only the Maven profile of that name builds.
 module_suites=(packages browser)
 suites=("${tagged_suites[@]}" "${module_suites[@]}" examples)
@@ -18,6 +18,7 @@ own_files() {
       echo verification/{proof,harness} etcd/remote "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
         etcd/cli/src/test/java/io/jangada/remote "$cli_tests/EarlierMoveIT.java"
       ;;
+    backups) echo etcd/{cli,remote,bbolt} "$server/backup" docs/server/backups.md ;;
     older-upgrades)
       echo config/releases.txt verification/build-release docs/upgrading.md "$server/apply/ApplyRules.java" \
         "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \

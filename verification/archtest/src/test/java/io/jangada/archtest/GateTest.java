@@ -18,9 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code .ci/run} in a small repository, in which stubs stand in for the stages. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 class GateTest {
-    private static final List<String> SUITES = List.of("tlc", "program", "moves", "older-upgrades",
+    private static final List<String> SUITES = List.of("tlc", "program", "moves", "backups",
+            "older-upgrades",
             "packages", "browser", "examples");
-    private static final String ALWAYS = "(thorough & !(tlc|program|moves|older-upgrades))";
+    private static final String ALWAYS = "(thorough & !(tlc|program|moves|backups|older-upgrades))";
     /** The lines of classes are in the form that Surefire 3.6 prints. */
     private static final String MAVEN = """
             echo "$JAVA_HOME: mvn $*"
@@ -60,7 +61,8 @@ class GateTest {
 
         shell("echo 1111111111111111111111111111111111111111 >.ci/passed");
         assertThat(gate().success()).contains("ran .ci/examples", "-Pthorough,packages,browser",
-                "-Dgroups=tlc|program|moves|older-upgrades|" + ALWAYS + "|packages|browser ");
+                "-Dgroups=tlc|program|moves|backups|older-upgrades|" + ALWAYS
+                        + "|packages|browser ");
     }
 
     @Test
@@ -83,7 +85,8 @@ class GateTest {
         for (String change : List.of("echo more >docs/spec/a", "touch docs/spec/new",
                 "git mv docs/spec/a library/b")) {
             shell(change);
-            assertThat(leftOut(gate().success())).as(change).isEqualTo(SUITES.subList(1, 7));
+            assertThat(leftOut(gate().success())).as(change)
+                    .isEqualTo(SUITES.subList(1, SUITES.size()));
             commit();
             assertThat(gate().success()).as(change).contains("-Dgroups=tlc|" + ALWAYS + " ");
             shell("git reset -q --hard HEAD~");
@@ -93,7 +96,7 @@ class GateTest {
     @Test
     void theRecordIsWrittenWhenTheLastPartHasPassed() throws Exception {
         gate("--all", "scripts", "short", "thorough", "tlc", "program", "moves").success();
-        gate("--all", "older-upgrades", "packages", "browser", "examples").success();
+        gate("--all", "backups", "older-upgrades", "packages", "browser", "examples").success();
         assertThat(root.resolve(".ci/passed")).doesNotExist();
 
         gate("--all", "seeds").success();
