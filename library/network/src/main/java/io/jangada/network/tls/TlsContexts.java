@@ -2,6 +2,7 @@
 package io.jangada.network.tls;
 
 import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.ReloadedFiles;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -68,13 +69,9 @@ public final class TlsContexts {
     private final AtMost computing;
     private final InstantSource clock;
     private final AtomicLong lookedMillis;
-    private FileStamps stamps;
-    private String reported = "";
+    private final ReloadedFiles<Loaded> loaded;
 
-    /** Written by the thread that has just read the files, read by any thread. */
-    private volatile Loaded loaded;
-
-    private TlsContexts(@Nullable PeerTls tls, FileStamps stamps, Loaded first, Executor blocking,
+    private TlsContexts(@Nullable PeerTls tls, ReloadedFiles<Loaded> loaded, Executor blocking,
             InstantSource clock) {
         this.tls = tls;
         this.blocking = blocking;
@@ -83,8 +80,7 @@ public final class TlsContexts {
                 blocking);
         this.clock = clock;
         this.lookedMillis = new AtomicLong(clock.millis());
-        this.stamps = stamps;
-        this.loaded = first;
+        this.loaded = loaded;
     }
 
     /**
@@ -98,7 +94,8 @@ public final class TlsContexts {
     public static TlsContexts open(PeerTls tls, Executor blocking, InstantSource clock)
             throws TlsFileException {
         NettyCheck.requireTls();
-        return new TlsContexts(tls, FileStamps.of(files(tls)), load(tls, clock), blocking, clock);
+        return new TlsContexts(tls, new ReloadedFiles<>(files(tls), () -> load(tls, clock)),
+                blocking, clock);
     }
 
     /**
@@ -108,8 +105,9 @@ public final class TlsContexts {
      * @throws IOException as {@link TlsManagers#contexts} does
      */
     public static TlsContexts open(TlsManagers managers, Executor blocking) throws IOException {
-        return new TlsContexts(null, FileStamps.of(List.of()),
-                new Loaded(managers.contexts(), List.of()), blocking, InstantSource.system());
+        return new TlsContexts(null,
+                new ReloadedFiles<>(List.of(), () -> new Loaded(managers.contexts(), List.of())),
+                blocking, InstantSource.system());
     }
 
     /**
@@ -124,7 +122,7 @@ public final class TlsContexts {
         }
         try {
             blocking.execute(() -> {
-                look();
+                reload();
                 then.accept(latest());
             });
         } catch (RejectedExecutionException stopping) {
@@ -134,12 +132,12 @@ public final class TlsContexts {
 
     /** The contexts from the last check of the files, without another check. Any thread. */
     public Contexts latest() {
-        return loaded.contexts();
+        return loaded.latest().contexts();
     }
 
     /** The certificates of the {@linkplain #latest latest} contexts, with their chains, and the authorities in the file. Any thread. */
     public List<KnownCertificate> certificates() {
-        return loaded.certificates();
+        return loaded.latest().certificates();
     }
 
     /**
@@ -147,9 +145,17 @@ public final class TlsContexts {
      *
      * @return why the files are invalid, so that the former ones stay in use; empty if they are valid
      */
-    public synchronized Optional<String> reload() {
-        look();
-        return reported.isEmpty() ? Optional.empty() : Optional.of(reported);
+    public Optional<String> reload() {
+        if (tls == null) {
+            return Optional.empty();
+        }
+        Path certificate = tls.certificateFile();
+        return loaded.check(
+                () -> LOG.log(System.Logger.Level.INFO,
+                        "TLS files read again certificate=" + certificate),
+                reason -> LOG.log(System.Logger.Level.WARNING,
+                        () -> "TLS files have changed and are no good,"
+                                + " the former ones stay in use: " + reason));
     }
 
     /**
@@ -173,34 +179,6 @@ public final class TlsContexts {
         long last = lookedMillis.get();
         boolean due = now - last >= LOOK_MILLIS || now < last;
         return due && lookedMillis.compareAndSet(last, now);
-    }
-
-    /**
-     * The stamps are read before the files. So if a file changes while it is read, the next check
-     * notices it.
-     */
-    private synchronized void look() {
-        if (tls == null) {
-            return;
-        }
-        FileStamps now = FileStamps.of(files(tls));
-        if (now.equals(stamps) && reported.isEmpty()) {
-            return;
-        }
-        try {
-            loaded = load(tls, clock);
-            stamps = now;
-            reported = "";
-            LOG.log(System.Logger.Level.INFO,
-                    "TLS files read again certificate=" + tls.certificateFile());
-        } catch (TlsFileException e) {
-            String reason = String.valueOf(e.getMessage());
-            if (!reason.equals(reported)) {
-                reported = reason;
-                LOG.log(System.Logger.Level.WARNING, () -> "TLS files have changed and are no good,"
-                        + " the former ones stay in use: " + reason);
-            }
-        }
     }
 
     private static List<Path> files(PeerTls tls) {

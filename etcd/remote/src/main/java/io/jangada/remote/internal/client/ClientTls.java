@@ -7,8 +7,10 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
+import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
+import io.jangada.server.internal.ports.ReloadingClientContext;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TLS settings of a client. Thread-safe. Endpoints with {@code https://} or {@code unixs://} use TLS, and those with
  * {@code http://} do not. Endpoints with {@code unix://} or without a scheme use TLS if one of the settings requires it.
+ * Each new connection uses the current content of the files.
  */
 public final class ClientTls {
     /** As in gRPC, the slashes before the path of a Unix socket are optional. */
@@ -38,7 +41,7 @@ public final class ClientTls {
     private final boolean plainByDefault;
 
     /** Made for the first connection with TLS, and shared by all. Guarded by this object's lock. */
-    private @Nullable SslContext context;
+    private @Nullable ReloadingClientContext context;
 
     /** The settings without any flag. */
     ClientTls() {
@@ -121,7 +124,7 @@ public final class ClientTls {
 
     /* etcd expects HTTP/2 if the handshake has offered it. */
     private SslContext withoutHttp2() {
-        return new JdkSslContext(((JdkSslContext) sslContext()).context(), true, null,
+        return new JdkSslContext(((JdkSslContext) sslContext().current()).context(), true, null,
                 IdentityCipherSuiteFilter.INSTANCE, null,
                 ClientAuth.NONE, null, false);
     }
@@ -136,7 +139,7 @@ public final class ClientTls {
         }
     }
 
-    private synchronized SslContext sslContext() {
+    private synchronized ReloadingClientContext sslContext() {
         if (context == null) {
             context = readContext();
         }
@@ -149,10 +152,13 @@ public final class ClientTls {
         }
     }
 
-    private SslContext readContext() {
+    private ReloadingClientContext readContext() {
         requirePair();
         try {
-            return ClientContext.of(authority, certificate, key, takesEveryone);
+            return new ReloadingClientContext(authority, certificate, key, takesEveryone,
+                    reason -> System.err.println(TerminalText.line(
+                            "Warning: the changed TLS files are invalid, so the former ones stay in use: "
+                                    + reason)));
         } catch (IOException | IllegalArgumentException refused) {
             throw new IllegalArgumentException("--cacert, --cert or --key cannot be used: "
                     + refused.getMessage(), refused);
