@@ -62,6 +62,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is over two minutes behind. Check its disk and its network."
+      - alert: JangadaStandbyLags
+        expr: min by (job) (jangada_server_standby_lag_seconds{job=~".*jangada.*"}) > 300
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The standby {{ $labels.job }} is over five minutes behind its source. Check jangada migrate follow."
       - alert: JangadaSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*jangada.*"}[5m])) > 0.5
         for: 10m

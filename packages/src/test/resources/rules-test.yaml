@@ -6,6 +6,7 @@ tests:
       - {series: 'up{job="sound-jangada", instance="a"}', values: 1+0x30}
       - {series: 'jangada_server_health{job="sound-jangada", instance="a", check="disk"}', values: 0+0x30}
       - {series: 'jangada_server_health{job="sound-jangada", instance="a", check="pauses"}', values: 0+0x27 1 1 1}
+      - {series: 'jangada_server_standby_lag_seconds{job="sound-jangada", instance="a"}', values: 6+0x30}
       - {series: 'etcd_server_has_leader{job="sound-jangada", instance="a"}', values: 1+0x30}
       - {series: 'etcd_server_leader_changes_seen_total{job="sound-jangada", instance="a"}', values: 1+0x30}
       - {series: 'etcd_server_proposals_committed_total{job="sound-jangada", instance="a"}', values: 100+1000x30}
@@ -36,6 +37,7 @@ tests:
       - {series: 'up{job="jangada", instance="c"}', values: 0+0x30}
       - {series: 'jangada_server_health{job="jangada", instance="b", check="disk"}', values: 2+0x30}
       - {series: 'jangada_server_health{job="jangada", instance="b", check="certificates"}', values: 1+0x30}
+      - {series: 'jangada_server_standby_lag_seconds{job="jangada", instance="b"}', values: 0+60x30}
       - {series: 'etcd_server_has_leader{job="jangada", instance="b"}', values: 0+0x30}
       - {series: 'etcd_server_leader_changes_seen_total{job="jangada", instance="b"}', values: 0+1x30}
       - {series: 'etcd_server_proposals_committed_total{job="jangada", instance="b"}', values: 0+1000x30}
@@ -63,6 +65,7 @@ tests:
           - {labels: '{job="jangada", alertname="JangadaNoLeader"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaManyElections"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaMemberLags"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaStandbyLags"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaSlowDisk"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaQuotaNearlyUsed"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaDiskNearlyFull"}', value: 1}

@@ -185,6 +185,11 @@ public final class AuthStore {
         write(batch, ROLE, working.roles(), next.roles());
     }
 
+    /** Whether {@code view} has a role whose name begins with {@code prefix}. Any thread that may block. */
+    public static boolean hasRoleWithPrefix(ReadView view, String prefix) {
+        return !view.metaByPrefix(ROLE.concat(ByteString.copyFromUtf8(prefix))).isEmpty();
+    }
+
     /** The stored form of the two settings: whether authentication is enabled, and the revision. */
     static ByteString stateRow(boolean enabled, long revision) {
         return ByteString.copyFrom(ByteBuffer.allocate(2 + Long.BYTES).put(FORMAT)

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
@@ -251,6 +252,15 @@ public final class ServerMetrics {
                 .help("The member's judgement of itself: 0 if all is well, 1 for a warning, 2 for a problem.")
                 .labelNames("check")
                 .callback(gauge -> levels.get().forEach((check, level) -> gauge.call(level, check)))
+                .register(registry);
+    }
+
+    /** Adds the lag of a standby, which is empty while it is unknown. Call it once. */
+    public void attachStandby(Supplier<Optional<Duration>> lag) {
+        GaugeWithCallback.builder().name("jangada_server_standby_lag_seconds")
+                .help("The time since this standby last had all revisions of its source; NaN if unknown, and 0 if the cluster is no standby.")
+                .callback(gauge -> gauge.call(
+                        lag.get().map(known -> (double) known.toSeconds()).orElse(Double.NaN)))
                 .register(registry);
     }
 

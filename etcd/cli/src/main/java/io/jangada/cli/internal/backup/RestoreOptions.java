@@ -8,11 +8,13 @@ import io.jangada.server.Restoration;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.restore.SnapshotRestore;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -82,6 +84,18 @@ public final class RestoreOptions {
                 : initialCluster;
         for (String member : members.split(",", -1)) {
             StandardError.say("added member " + member); // Scripts wait for this line of etcdutl's.
+        }
+        warnIfClosed(file);
+    }
+
+    private static void warnIfClosed(Path file) throws IOException {
+        try (FileChannel snapshot = FileChannel.open(file)) {
+            if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
+                StandardError.say(
+                        "Warning: jangada migrate had closed this cluster, because another one took the writes."
+                                + " If that one is lost, start the members, and open them:"
+                                + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED");
+            }
         }
     }
 

@@ -14,6 +14,8 @@ public final class StoredStandby {
 
     /** The version of the state from which a cluster can be a standby. */
     public static final int FIRST_VERSION = 3;
+    /** An etcd that follows has no record, but a role whose name begins with this. */
+    public static final String ETCD_MARK = "jangada-follows:";
 
     private StoredStandby() {}
 

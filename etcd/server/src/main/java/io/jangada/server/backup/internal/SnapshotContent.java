@@ -4,15 +4,20 @@ package io.jangada.server.backup.internal;
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
+import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.internal.Users;
 import io.jangada.api.lease.Lease;
 import io.jangada.bbolt.BoltReader;
 import io.jangada.bbolt.BoltVisitor;
+import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.apply.internal.StoredStandby;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +82,15 @@ public record SnapshotContent(FileChannel file, long bytes) {
         read("authUsers", (key, value) -> users.addUsers(User.parseFrom(value)));
         read("authRoles", (key, value) -> users.addRoles(Role.parseFrom(value)));
         return users.build();
+    }
+
+    /** Whether a move had closed the cluster: by a fence, or by the read-only roles of an etcd that follows. A restore keeps both. */
+    public boolean isClosedByAMove() {
+        List<AlarmMember> alarms = new ArrayList<>();
+        read("alarm", (key, value) -> alarms.add(AlarmMember.parseFrom(key)));
+        return alarms.stream().anyMatch(Fences::isFence)
+                || named("authRoles").keySet().stream()
+                        .anyMatch(role -> role.startsWith(StoredStandby.ETCD_MARK));
     }
 
     Map<String, ByteString> named(String bucket) {

@@ -34,7 +34,9 @@ public enum Check {
     /** All members know the same version of commands and state. */
     VERSIONS("the members run different versions"),
     /** Clients get their turns soon, and none is refused. */
-    LOAD("the member makes clients wait, or refuses them");
+    LOAD("the member makes clients wait, or refuses them"),
+    /** A standby keeps up with its source, and no other cluster has the read-only roles of one. */
+    STANDBY("the cluster is a standby, or a copy of one, and may be behind its source");
 
     private final String general;
 

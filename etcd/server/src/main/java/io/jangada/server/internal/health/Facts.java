@@ -14,7 +14,8 @@ import java.util.List;
  */
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
         QuorumFacts quorum,
-        List<PeerFacts> peers, LagFacts lag, DiskFacts disk, StoreFacts store, List<TlsFacts> tls,
+        List<PeerFacts> peers, LagFacts lag, DiskFacts disk, StoreFacts store, StandbyFacts standby,
+        List<TlsFacts> tls,
         Duration pause, LoadFacts load) {
 
     /** The judgement. It depends on these facts alone. */
@@ -24,6 +25,7 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         found.addAll(lag.judge(name));
         found.addAll(disk.judge(name));
         found.addAll(store.judge(name));
+        found.addAll(standby.judge(name));
         tls.forEach(side -> found.addAll(side.judge(name, now)));
         found.addAll(load.judge(name));
         if (!pause.isZero()) {

@@ -85,7 +85,7 @@ final class Observation {
                         history.slowForce(nowNanos),
                         isWithin(condition.unreadableNanos(), UNREADABLE_MEMORY),
                         stored.setAside()),
-                stored.store(), stored.tls(), history.pause(nowNanos),
+                stored.store(), stored.standby(), stored.tls(), history.pause(nowNanos),
                 load.observe(nowNanos, scheduler.load()));
     }
 

@@ -4,6 +4,8 @@ package io.jangada.server.internal.health;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
+import io.jangada.server.apply.internal.StoredStandby;
+import io.jangada.server.auth.AuthStore;
 import io.jangada.server.internal.duties.QuotaGrace;
 import io.jangada.server.member.LocalMember;
 import java.io.File;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,11 +30,13 @@ import org.slf4j.LoggerFactory;
  * @param isLearner whether the member was added as a learner
  * @param setAside the files and directories that the member has set aside
  */
-record Stored(StoreFacts store, boolean isLearner, List<DiskFacts.Room> rooms, List<Path> setAside,
+record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<DiskFacts.Room> rooms,
+        List<Path> setAside,
         List<TlsFacts> tls) {
 
     /** Before the first reading. */
-    static final Stored UNKNOWN = new Stored(new StoreFacts(0, 0, List.of(), Map.of()), false,
+    static final Stored UNKNOWN = new Stored(new StoreFacts(0, 0, List.of(), Map.of()),
+            StandbyFacts.NONE, false,
             List.of(),
             List.of(), List.of());
     private static final Logger LOGGER = LoggerFactory.getLogger(Stored.class);
@@ -49,7 +54,7 @@ record Stored(StoreFacts store, boolean isLearner, List<DiskFacts.Room> rooms, L
         });
         List<Path> directories = List.of(member.config().dataDir().resolve("member"),
                 member.config().walDir());
-        return new Stored(store(member), member.isLearner(), rooms(directories),
+        return new Stored(store(member), standby(member), member.isLearner(), rooms(directories),
                 directories.stream().flatMap(one -> setAside(one).stream()).toList(), tls);
     }
 
@@ -62,6 +67,15 @@ record Stored(StoreFacts store, boolean isLearner, List<DiskFacts.Room> rooms, L
             return new StoreFacts(member.store().dbSizeInUseBytes(),
                     member.config().quotaBackendBytes(), QuotaGrace.wantedBytes(member, view),
                     Members.alarms(view), names);
+        }
+    }
+
+    private static StandbyFacts standby(LocalMember member) {
+        try (ReadView view = member.store().view()) {
+            return new StandbyFacts(
+                    StandbyFacts.lag(StoredStandby.of(member.store()),
+                            InstantSource.system().instant()),
+                    AuthStore.hasRoleWithPrefix(view, StoredStandby.ETCD_MARK));
         }
     }
 

@@ -10,6 +10,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.console.Console;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.health.StandbyFacts;
 import io.jangada.server.internal.load.RecentClients;
 import io.jangada.server.internal.protocol.ServerQuestionHandler;
 import io.jangada.server.leader.LeaderCalls;
@@ -19,6 +20,7 @@ import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 
 /** The fourth step of a start: the answers to other members' questions, and the parts of the clients' services. For the starting thread. */
 record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
@@ -60,6 +62,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         ReportService reports = new ReportService(checkup, clients,
                 () -> shared.auth().state().enabled());
         shared.metrics().attachHealth(() -> checkup.latest().gauges());
+        shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.standbyGuard().record(),
+                InstantSource.system().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);
         ports.console().showHealth(() -> checkup.latest().json());

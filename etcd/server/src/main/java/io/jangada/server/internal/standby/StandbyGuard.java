@@ -56,6 +56,11 @@ public final class StandbyGuard implements ServerInterceptor {
         List.copyOf(streams).forEach(stream -> refusal(stream).ifPresent(stream::end));
     }
 
+    /** The current record, without a read of the store. */
+    public StandbyRecord record() {
+        return record;
+    }
+
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {

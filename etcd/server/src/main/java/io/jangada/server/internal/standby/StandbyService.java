@@ -15,6 +15,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
+import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.security.SecureRandom;
@@ -57,6 +58,8 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
         return StandbyState.newBuilder().setRecord(StoredStandby.of(member.store()))
                 .setRevision(member.store().revision())
                 .setRun(run).setUsers(users).setRequestBytesMax(member.config().maxRequestBytes())
+                .setIgnoresCertificateUsers(
+                        member.config().tls().users() != TlsConfig.CertificateUse.USER)
                 .build();
     }
 

@@ -35,7 +35,8 @@ class CheckupTest {
     }
 
     private void fillQuota() {
-        disk = () -> new Stored(new StoreFacts(1, 1, List.of(), Map.of()), false, List.of(),
+        disk = () -> new Stored(new StoreFacts(1, 1, List.of(), Map.of()), StandbyFacts.NONE, false,
+                List.of(),
                 List.of(), List.of());
     }
 

@@ -26,11 +26,13 @@ final class Observed {
             List.of());
     StoreFacts store = new StoreFacts(79, 100, List.of(), NAMES);
     List<TlsFacts> tls = List.of();
+    StandbyFacts standby = StandbyFacts.NONE;
     Duration pause = Duration.ZERO;
     LoadFacts load = new LoadFacts(List.of(), List.of(), false, Optional.empty());
 
     Facts facts() {
         return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, peers, lag, disk, store,
+                standby,
                 tls, pause, load);
     }
 
